@@ -106,8 +106,8 @@ class ApplicationExplainer final : public Explainer {
     violation.at = Time(result.simulated - result.set_up_time);
 
     const FindingEvidence evidence = evidence_of(finding, result);
-    violation.fix = evidence.fix;
-    violation.history = evidence.history;
+    if (!evidence.groups.empty()) violation.fix = evidence.groups.front().fix;
+    violation.groups = evidence.groups;
     violation.sequences = evidence.sequences;
     violation.leads = evidence.leads;
     return violation;
@@ -138,9 +138,13 @@ class ApplicationExplainer final : public Explainer {
     cluster().add_interests(finding.variant, violation);
   }
 
-  void add_code(const CodeLeads& leads, const Scenario& sampled, std::uint64_t seed, unsigned jobs,
-                reports::Explanation& explanation) const override {
-    find_code(leads, sampled, seed, jobs, explanation);
+  void add_code(std::span<const CodeLeads> leads, const Scenario& sampled, std::uint64_t seed,
+                unsigned jobs, reports::Explanation& explanation) const override {
+    ENSURE(leads.size() == explanation.groups.size());
+    for (std::size_t index = 0; index < leads.size(); ++index)
+      find_code(leads[index], sampled, seed, jobs, explanation.groups[index]);
+    explanation.stack = explanation.groups.front().stack;
+    explanation.setting = explanation.groups.front().setting;
   }
 
   DiagramSources add_diagram_sources(RunOptions& options, const Scenario& scenario,

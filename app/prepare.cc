@@ -11,11 +11,13 @@
 #include "app/dependencies/setup.h"
 #include "app/deployment.h"
 #include "app/explain/failed_check.h"
+#include "app/explain/traffic_text.h"
 #include "app/model/applications.h"
 #include "app/plan/control_runs.h"
 #include "app/plan/fault_plan.h"
 #include "app/queues/recorded_input.h"
 #include "harness/faults/words.h"
+#include "reports/text.h"
 
 namespace faultline::harness {
 namespace {
@@ -52,6 +54,37 @@ BaselineCheck check_each(const RunSetting& setting,
   return {};
 }
 
+std::vector<TracedApp> paired(const Traces& traces, const RunSetting& setting) {
+  std::vector<TracedApp> all;
+  for (const AppTrace& trace : traces) all.push_back({trace, setting.expectations.at(all.size())});
+  return all;
+}
+
+BaselineFailure with_traffic(BaselineFailure failure, std::span<const TracedApp> applications) {
+  const std::string rows = reports::rows_text(traffic_rows(applications, false));
+  if (!rows.empty()) failure.text += "\n\n" + rows.substr(0, rows.size() - 1);
+  return failure;
+}
+
+/// A failure shows at the edge of a system, although a server may have refused any of its services.
+BaselineFailure with_refusals(BaselineFailure failure, std::span<const TracedApp> applications) {
+  if (applications.size() == 1) return failure;
+  std::vector<Defect> defects = defects_in(applications, applications);
+  std::erase_if(defects, [](const Defect& one) {
+    return one.kind != Defect::Kind::refused_write && one.kind != Defect::Kind::unsupported;
+  });
+  if (!defects.empty()) failure.text += "\n" + failure_for(defects, applications).text;
+  return failure;
+}
+
+BaselineCheck check_participation(const Traces& first, const Traces& second,
+                                  const RunSetting& setting) {
+  const std::vector<TracedApp> applications = paired(first, setting);
+  const std::vector<Defect> defects = defects_in(applications, paired(second, setting));
+  if (defects.empty()) return {};
+  return with_traffic(failure_for(defects, applications), applications);
+}
+
 OrFailure<Traces> run_baseline(const Scenario& fault_free, const RunSetting& setting,
                                std::uint64_t seed = baseline_seed, Duration clock_step = {}) {
   RunOptions options;
@@ -71,18 +104,24 @@ OrFailure<Traces> run_baseline(const Scenario& fault_free, const RunSetting& set
     }
   };
 
+  RunSetting bounded = setting;
+  bounded.ends_at_fatal_defect = true;
   Traces traces;
   std::optional<RunFailure> failure;
-  run_applications(sample(fault_free, seed), setting, options, [&](Run&, const RunEnd& end) {
+  run_applications(sample(fault_free, seed), bounded, options, [&](Run&, const RunEnd& end) {
     failure = end.failure;
     for (const TracedApp& application : end.applications) traces.push_back(application.trace);
   });
+  const std::vector<TracedApp> applications = paired(traces, setting);
+  if (const std::vector<Defect> defects = fatal_defects_in(applications); !defects.empty())
+    return failure_for(defects, applications);
   if (failure) return failure->error;
 
-  TRY(check_each(setting, [&](std::size_t index) {
+  BaselineCheck finished = check_each(setting, [&](std::size_t index) {
     return check_finished(traces[index], setting.expectations[index]);
-  }));
-  TRY(check_commands(*traces.front().system));
+  });
+  if (finished) finished = check_commands(*traces.front().system);
+  if (!finished) return with_traffic(with_refusals(finished.error(), applications), applications);
   const auto shows_something = [](const AppTrace& one) {
     return !one.output.empty() || !one.assertions.empty() || one.system->has_checks;
   };
@@ -160,16 +199,30 @@ BaselineFailure explain_difference(BaselineFailure failure, const Scenario& faul
                          variations_that_matter(alone, draft, index) == Variations());
 }
 
+/// The shifted date may itself keep a service from starting, so a crash in a system is reported
+/// from a run without the shifts.
+OrFailure<Traces> run_shifted_baseline(const Scenario& fault_free, const RunSetting& setting) {
+  RunSetting shifted = setting;
+  shifted.varies_start = true;
+  OrFailure<Traces> traces =
+      run_baseline(with_slower_input(fault_free), shifted, baseline_seed + 1, other_date);
+  if (traces || traces.error().kind != BaselineFailure::Kind::crashed || !has_checks(fault_free))
+    return traces;
+
+  TRY(run_baseline(fault_free, setting));
+  return BaselineFailure(traces.error().kind,
+                         traces.error().text +
+                             "\nIt has not crashed in a second baseline, which differs only in its "
+                             "timing, date and random numbers.");
+}
+
 /// Runs two baselines that differ in all that may differ: seed, date, pace, process ids and
 /// sequences.
 OrFailure<std::vector<Baseline>> compare_two_runs(const Scenario& fault_free,
                                                   const RunSetting& setting,
                                                   bool& has_other_behaviour) {
   has_other_behaviour = true;
-  RunSetting shifted = setting;
-  shifted.varies_start = true;
-  Traces first =
-      TRY(run_baseline(with_slower_input(fault_free), shifted, baseline_seed + 1, other_date));
+  Traces first = TRY(run_shifted_baseline(fault_free, setting));
   has_other_behaviour = false;
   TRY(check_each(setting, [&](std::size_t index) {
     return check_identities(setting.expectations[index].program, first[index]);
@@ -177,6 +230,7 @@ OrFailure<std::vector<Baseline>> compare_two_runs(const Scenario& fault_free,
 
   const RunSetting draft = drafted_from(setting, first);
   Traces second = TRY(run_baseline(fault_free, draft));
+  TRY(check_participation(first, second, setting));
 
   // The search repeats the second run for a report, which is not possible for the first.
   for (const auto& [name, result] : first.front().system->checks) {
@@ -233,6 +287,7 @@ OrFailure<Prepared> prepare_plain_input(const Scenario& fault_free, const OnStat
   };
   if (std::ranges::all_of(setting.expectations, is_confirming_producer)) {
     Traces traces = TRY(run_baseline(fault_free, setting));
+    TRY(check_participation(traces, traces, setting));
     prepared.runs = 1;
     // State files, and a query that has turned out to write, have other probes in the later runs.
     for (std::size_t index = 0; index < traces.size(); ++index) {
@@ -371,6 +426,12 @@ RunSetting Prepared::setting() const {
   for (const Baseline& baseline : baselines)
     setting.expectations.emplace_back(baseline.expectation).baseline = &baseline.trace;
   return setting;
+}
+
+std::vector<TracedApp> Prepared::applications() const {
+  std::vector<TracedApp> all;
+  for (const auto& [trace, expectation] : baselines) all.push_back({trace, expectation});
+  return all;
 }
 
 std::vector<Expectation> first_expectations(const Scenario& scenario, const ScenarioInput& input) {

@@ -17,6 +17,7 @@ struct Prepared {
   std::size_t runs = 0;               // The number of runs that the baselines took.
 
   RunSetting setting() const;
+  std::vector<TracedApp> applications() const;
   /// Returns the number of records that the harness writes.
   std::size_t input_size() const { return input->ids->keys.size(); }
 };

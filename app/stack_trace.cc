@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <sstream>
 
 #include <re2/re2.h>
@@ -31,59 +30,166 @@ bool has_sent(const AppTrace& trace, const TracedRequest& request) {
   });
 }
 
-/// Returns "+" and the lines of the dump, or an empty string if the request was not sent.
-std::string replay_with_dump(const TracedRequest& request, const Scenario& sampled,
-                             std::uint64_t seed, bool releases) {
-  ThreadDumper dumper(request, releases);
+// The result of a replay begins with one of these. See ThreadDumper::has_sent_another().
+constexpr char sent_once = '1';
+constexpr char sent_again = '+';
+
+void replay_with(ThreadDumper& dumper, const Scenario& sampled, std::uint64_t seed,
+                 const OnRunEnd& on_end) {
   RunSetting setting = prepare_applications(sampled)->setting();
   setting.dumper = &dumper;
+  run_applications(sample(sampled, seed), setting, {}, on_end);
+}
 
+/// Returns a mark and the lines of the dump, or an empty string if the request was not sent.
+std::string replay_with_dump(const TracedRequest& request, const Scenario& sampled,
+                             std::uint64_t seed, ThreadDumper::Options options) {
+  ThreadDumper dumper(request, options);
   bool is_same_request = false;
-  run_applications(sample(sampled, seed), setting, {}, [&](Run&, const RunEnd& end) {
+  replay_with(dumper, sampled, seed, [&](Run&, const RunEnd& end) {
     is_same_request =
         !request.id.empty() || std::ranges::any_of(end.applications, [&](const TracedApp& one) {
           return has_sent(one.trace, request);
         });
   });
   if (!is_same_request || !dumper.has_held_request()) return {};
-  return fmt::format("+{}", fmt::join(dumper.lines(), "\n"));
+  return fmt::format("{}{}", dumper.has_sent_another() ? sent_again : sent_once,
+                     fmt::join(dumper.lines(), "\n"));
 }
 
-/// Returns the dumps with the request held and released, or nothing if it was not sent again.
-std::optional<std::array<ThreadDump, 2>> dumps_at(const TracedRequest& request, Scenario sampled,
-                                                  std::uint64_t seed, unsigned jobs,
-                                                  const SourceFinder& sources) {
-  if (request.role == TracedRequest::Role::usual_write) {
-    sampled.faults.clear();
-    sampled.chaos.families.clear();
-    for (Program& program : programs_of(sampled)) program.input_turns = false;
-    seed = baseline_seed;
-  }
-  const FindSource find_source = [&](const std::string& file, std::uint32_t line) {
-    constexpr std::size_t source_bytes_max = 200;
-    auto found = sources.find(file, line);
-    if (found) found->second = one_line(found->second, source_bytes_max);
-    return found;
+/// The extra replays for one cause.
+class DumpReplays {
+ public:
+  struct Dumps {
+    ThreadDump held;
+    ThreadDump released;
+    bool has_sent_another = false;
   };
 
-  std::array<ThreadDump, 2> dumps;
-  bool was_sent = false;
-  const auto take_dump = [&](std::uint64_t index, const std::string& text) {
-    if (text.empty()) return;
-    was_sent = was_sent || index == 0;
+  DumpReplays(const CodeLeads& leads, const Scenario& sampled, std::uint64_t seed, unsigned jobs,
+              const SourceFinder& sources)
+      : leads_(leads),
+        sampled_(sampled),
+        seed_(seed),
+        jobs_(jobs),
+        sources_(sources),
+        builds_(program_named(sampled, leads.application)->command) {
+    std::ranges::copy_if(
+        leads.opened_files, std::back_inserter(builds_),
+        [](const std::string& file) { return file.ends_with(".class") || file.ends_with(".jar"); });
+  }
+
+  /// Returns nothing if the request was not sent again.
+  std::optional<Dumps> dumps_at(const TracedRequest& request) const {
+    std::optional<Dumps> dumps = take_dumps(request, /*stops_others=*/false);
+    const bool is_ambiguous = dumps && dumps->has_sent_another && !dumps->held.threads.empty() &&
+                              waiting_stack(dumps->held, dumps->released, "").frames.empty();
+    return is_ambiguous ? take_dumps(request, /*stops_others=*/true) : dumps;
+  }
+
+  /// With the dumper's code, the faults may hit another record. Returns the request that shows the
+  /// same mistake in that run, if there is one.
+  std::optional<TracedRequest> counterpart_of(TracedRequest decisive) const {
+    std::string found;
+    const OnRunEnd diagnose = [&](Run& run, const RunEnd& end) {
+      report_run(run, end);
+      for (const auto& [rule, evidence] : run.result.program.of_rule) {
+        for (const CodeLeads& other : evidence.leads) {
+          if (other.mistake != leads_.mistake || other.application != leads_.application ||
+              other.requests.empty())
+            continue;
+          const TracedRequest& first = other.requests.front();
+          if (first.role == decisive.role && first.probe == decisive.probe)
+            found = fmt::format("{} {} {}", first.node, first.occurrence, first.text);
+        }
+      }
+    };
+    const auto replay = [&](std::uint64_t) {
+      ThreadDumper only_code({}, {});
+      replay_with(only_code, sampled_, seed_, diagnose);
+      return found;
+    };
+
+    std::istringstream words(in_processes(1, replay).front());
+    words >> decisive.node >> decisive.occurrence >> std::ws;
+    return std::getline(words, decisive.text) ? std::optional(decisive) : std::nullopt;
+  }
+
+ private:
+  std::vector<std::string> in_processes(
+      std::uint64_t count, const std::function<std::string(std::uint64_t)>& work) const {
+    std::vector<std::string> results(count);
+    run_in_workers({0, count - 1}, jobs_, work,
+                   {.on_result = [&](std::uint64_t index,
+                                     const std::string& text) { results.at(index) = text; },
+                    .on_crash = [](std::uint64_t, const std::string&) {},
+                    .on_tick = [] {},
+                    .quiet = true});
+    return results;
+  }
+
+  std::optional<Dumps> take_dumps(const TracedRequest& request, bool stops_others) const {
+    Scenario scenario = sampled_;
+    std::uint64_t seed = seed_;
+    if (request.role == TracedRequest::Role::usual_write) {
+      scenario.faults.clear();
+      scenario.chaos.families.clear();
+      for (Program& program : programs_of(scenario)) program.input_turns = false;
+      seed = baseline_seed;
+    }
+
+    std::vector<std::string> texts =
+        in_processes(request.is_one_way ? 1 : 2, [&](std::uint64_t index) {
+          return replay_with_dump(request, scenario, seed, {index == 1, stops_others});
+        });
+    texts.resize(2);
+    if (texts[0].empty()) return std::nullopt;
+    return Dumps{dump_in(texts[0]), dump_in(texts[1]), texts[1].starts_with(sent_again)};
+  }
+
+  ThreadDump dump_in(const std::string& text) const {
+    if (text.empty()) return {};
     std::vector<std::string> lines;
     std::istringstream stream(text.substr(1));
     for (std::string line; std::getline(stream, line);) lines.push_back(line);
-    dumps.at(index) = read_thread_dump(lines, find_source);
-  };
-  run_in_workers(
-      {0, request.is_one_way ? 0U : 1U}, jobs,
-      [&](std::uint64_t index) { return replay_with_dump(request, sampled, seed, index == 1); },
-      {.on_result = take_dump,
-       .on_crash = [](std::uint64_t, const std::string&) {},
-       .on_tick = [] {},
-       .quiet = true});
-  return was_sent ? std::optional(dumps) : std::nullopt;
+
+    ThreadDump dump = read_thread_dump(lines, [this](const std::string& file, std::uint32_t line) {
+      constexpr std::size_t source_bytes_max = 200;
+      auto found = sources_.find(file, line);
+      if (found) found->second = one_line(found->second, source_bytes_max);
+      return found;
+    });
+    // The hooks of Python and Node have compared their code themselves.
+    disown_stale_frames(dump, [this](const std::string& file) {
+      return RE2::PartialMatch(file, R"(\.(go|java|kt|scala)$)") &&
+             !sources_.is_built_after(file, builds_);
+    });
+    return dump;
+  }
+
+  const CodeLeads& leads_;
+  const Scenario& sampled_;
+  const std::uint64_t seed_;
+  const unsigned jobs_;
+  const SourceFinder& sources_;
+  std::vector<std::string> builds_;  // The files that may have the compiled program.
+};
+
+/// Returns nothing if no replay has come to such a request.
+std::optional<reports::StackTrace> stack_at_decisive(const TracedRequest& request,
+                                                     const DumpReplays& replays) {
+  std::string text = request.text;
+  std::optional<DumpReplays::Dumps> dumps = replays.dumps_at(request);
+  if (const auto other = dumps ? std::nullopt : replays.counterpart_of(request)) {
+    dumps = replays.dumps_at(*other);
+    if (other->text != text) text = other->text + ", which shows the same mistake in a replay";
+  }
+  if (!dumps) return std::nullopt;
+
+  reports::StackTrace stack = waiting_stack(dumps->held, dumps->released, text);
+  if (!stack.frames.empty() && kind_with_probe(request.probe) == &request_kinds::subscribe)
+    stack.heading = fmt::format("The program subscribes here, with {}.", text);
+  return stack;
 }
 
 /// A program opens its scripts and its configuration. What is compiled or packed into it is known
@@ -126,7 +232,9 @@ std::vector<ProjectText> texts_of(const Program& program, const CodeLeads& leads
     const bool is_other = main_packages.size() > 1 && !package.empty() && !package.ends_with(name);
     const bool is_compiled = file.text.find("\n//# sourceMappingURL=") != std::string::npos;
     const bool is_used = is_part_of_program(file, leads) && !is_other && !is_compiled;
-    if (is_used || !file.is_test) texts.push_back({file.shown, file.text, is_used});
+    const bool is_unrelated =
+        file.is_test || (is_script(file.shown) && !has_opened(leads.opened_files, file.absolute));
+    if (is_used || !is_unrelated) texts.push_back({file.shown, file.text, is_used});
   }
   return texts;
 }
@@ -134,32 +242,29 @@ std::vector<ProjectText> texts_of(const Program& program, const CodeLeads& leads
 }  // namespace
 
 void find_code(const CodeLeads& leads, const Scenario& sampled, std::uint64_t seed, unsigned jobs,
-               reports::Explanation& explanation) {
+               reports::CauseGroup& group) {
   const Program& program = *program_named(sampled, leads.application);
   const SourceFinder sources(program.directory, program.command);
+  const DumpReplays replays(leads, sampled, seed, jobs, sources);
   bool is_awaited = false;
   for (const TracedRequest& request : leads.requests) {
-    const auto dumps = dumps_at(request, sampled, seed, jobs, sources);
     if (request.role == TracedRequest::Role::decisive) {
-      explanation.stack =
-          dumps ? waiting_stack(dumps->front(), dumps->back(), request.text)
-                : reports::StackTrace{fmt::format(
-                      "There is none, because the program did not repeat {} in the extra replay.",
-                      request.text)};
-      is_awaited = !explanation.stack->frames.empty();
-      if (is_awaited && kind_with_probe(request.probe) == &request_kinds::subscribe)
-        explanation.stack->heading =
-            fmt::format("The program subscribes here, with {}.", request.text);
-      if (is_awaited) break;
-    } else if (dumps) {
-      if (const auto stack = handling_stack(dumps->front(), dumps->back(), request))
-        explanation.stack = stack;
+      const std::optional<reports::StackTrace> stack = stack_at_decisive(request, replays);
+      group.stack = stack.value_or(reports::StackTrace{
+          fmt::format("There is none, because the program did not repeat {} in the extra replay.",
+                      request.text)});
+      is_awaited = !group.stack->frames.empty();
+      // The write stands in only if a replay has shown that no thread waits for this request.
+      if (is_awaited || !stack) break;
+    } else if (const auto dumps = replays.dumps_at(request)) {
+      if (const auto stack = handling_stack(dumps->held, dumps->released, request))
+        group.stack = stack;
     }
   }
 
   const ClientSetting* setting = setting_behind(leads.mistake);
   if (setting != nullptr && !(is_awaited && setting->acts_in_background))
-    explanation.setting = find_setting(*setting, leads, texts_of(program, leads, sources));
+    group.setting = find_setting(*setting, leads, texts_of(program, leads, sources));
 }
 
 }  // namespace faultline::harness

@@ -13,6 +13,6 @@ namespace faultline::harness {
 /// Sets `stack` and `setting`. Runs each replay in a process of its own. If a decisive request
 /// gives no stack trace, the heading says why.
 void find_code(const CodeLeads& leads, const Scenario& sampled, std::uint64_t seed, unsigned jobs,
-               reports::Explanation& explanation);
+               reports::CauseGroup& group);
 
 }  // namespace faultline::harness

@@ -112,6 +112,18 @@ struct StackTrace {
   std::vector<StackFrame> frames{};  // The innermost frame comes first.
 };
 
+/// The wrong records of a program that have one cause.
+struct CauseGroup {
+  std::uint64_t records = 0;  // It is 0 if the failure is not about records.
+  std::string symptom{};      // "lost"
+  std::string cause{};        // That of its first record, like the history and the lines.
+  std::string mistake{};      // The id of the fix.
+  std::string fix{};
+  std::optional<RecordHistory> history{};
+  std::optional<StackTrace> stack{};
+  std::optional<StackTrace> setting{};
+};
+
 struct Explanation {
   std::string rule;
   std::vector<Cause> chain;  // The causes in chronological order. The last entry is the violation.
@@ -121,6 +133,8 @@ struct Explanation {
   std::optional<StackTrace> stack;
   /// If a setting is the cause: the lines of the project that have it, each without a function.
   std::optional<StackTrace> setting;
+  /// Only a program's failure has these. The members above describe the first one.
+  std::vector<CauseGroup> groups;
   std::vector<PartExperiment> parts;  // The list is empty if there was no time for experiments.
   Odds whole;  // The failure rate of the complete scenario, under fresh random streams.
   std::vector<Outlook> curve;  // Sorted by time. Empty if there was no time for experiments.

@@ -147,9 +147,9 @@ std::string links_text(const std::vector<Cause>& chain, std::size_t lines_max) {
   return shortest;
 }
 
-std::string history_text(const Explanation& explanation) {
-  if (!explanation.history) return {};
-  const RecordHistory& history = *explanation.history;
+std::string history_text(const std::optional<RecordHistory>& known) {
+  if (!known) return {};
+  const RecordHistory& history = *known;
   const auto step = [](const std::vector<std::string>& steps, std::size_t index) {
     if (index >= steps.size()) return std::string();
     return steps[index].size() <= step_columns ? steps[index]
@@ -197,6 +197,19 @@ std::string stack_text(const char* title, const std::optional<StackTrace>& stack
   return "\n" + wrapped(title, stack->heading) + frames;
 }
 
+/// `cause` is an Explanation or a CauseGroup.
+std::string lines_and_fix_text(const auto& cause) {
+  const bool has_evidence = cause.history || cause.stack || cause.setting;
+  return stack_text("Setting:", cause.setting) + stack_text("Stack trace:", cause.stack) +
+         (has_evidence && !cause.fix.empty() ? "\n" : "") + fix_text(cause.fix);
+}
+
+std::string group_heading(const std::vector<CauseGroup>& groups, std::size_t index) {
+  if (groups.size() < 2) return {};
+  return "\n" + wrapped(fmt::format("Cause {} of {},", index + 1, groups.size()),
+                        group_text(groups[index]));
+}
+
 }  // namespace
 
 std::string hidden_difference(const RecordHistory& history) {
@@ -226,6 +239,11 @@ std::string baseline_text(const Explanation& explanation) {
 
 std::string fix_text(const std::string& fix) { return fix.empty() ? "" : wrapped("Fix:", fix); }
 
+std::string group_text(const CauseGroup& group) {
+  return fmt::format("{} {}: {}", group.records, group.symptom,
+                     group.cause.empty() ? "the cause is not known" : group.cause);
+}
+
 std::string frame_text(const StackFrame& frame) {
   return fmt::format("{}:{}{}{}{}", frame.file, frame.line,
                      frame.function.empty() ? "" : " in " + frame.function,
@@ -233,15 +251,17 @@ std::string frame_text(const StackFrame& frame) {
 }
 
 std::string causes_text(const Explanation& explanation, std::size_t lines_max) {
-  return links_text(explanation.chain, lines_max) + history_text(explanation) +
-         sequences_text(explanation);
+  return links_text(explanation.chain, lines_max) + group_heading(explanation.groups, 0) +
+         history_text(explanation.history) + sequences_text(explanation);
 }
 
 std::string stack_and_fix_text(const Explanation& explanation) {
-  const bool has_evidence = explanation.history || explanation.stack || explanation.setting;
-  return stack_text("Setting:", explanation.setting) +
-         stack_text("Stack trace:", explanation.stack) +
-         (has_evidence && !explanation.fix.empty() ? "\n" : "") + fix_text(explanation.fix);
+  const std::vector<CauseGroup>& groups = explanation.groups;
+  std::string text = lines_and_fix_text(explanation);
+  for (std::size_t index = 1; index < groups.size(); ++index)
+    text += group_heading(groups, index) + history_text(groups[index].history) +
+            lines_and_fix_text(groups[index]);
+  return text;
 }
 
 std::string chain_text(const Explanation& explanation, std::size_t lines_max) {

@@ -22,6 +22,8 @@ std::string stack_and_fix_text(const Explanation& explanation);
 std::string hidden_difference(const RecordHistory& history);
 /// Returns text such as "app.py:21 in main: consumer.commit(order)".
 std::string frame_text(const StackFrame& frame);
+/// Returns text such as "3 lost: it committed ...".
+std::string group_text(const CauseGroup& group);
 /// The lines with which chain_text() ends; empty if there is no fix.
 std::string fix_text(const std::string& fix);
 /// Formats the results of the experiments, followed by the causal chain.

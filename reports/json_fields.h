@@ -75,6 +75,8 @@ struct JsonFields {
 struct RecordHistory;
 /// Both a report and the record of a run have a history.
 void list_fields(const JsonFields& field, RecordHistory& it);
+struct CauseGroup;
+void list_fields(const JsonFields& field, CauseGroup& it);
 struct Sequence;
 void list_fields(const JsonFields& field, Sequence& it);
 

@@ -2,12 +2,13 @@
 
 #include <algorithm>
 
+#include "base/check.h"
+
 namespace faultline::harness {
 namespace {
 
 constexpr Duration silence_min = 2s;
 constexpr Duration redelivery_margin = 10s;
-constexpr int attempts_to_run = 3;
 
 }  // namespace
 
@@ -50,41 +51,57 @@ Time last_work(const SystemTrace& trace, const QuietLimits& limits) {
 
 // A system that retries or crashes all the time lets no time be skipped, and two hours of that
 // would take too long to simulate. An idle one gets them anyway while a check is false.
-bool CheckSchedule::is_out_of_time(Time now, Time last_start) const {
+bool CheckSchedule::is_out_of_time(Time now, Time last_start, bool holds) const {
   const bool is_busy = now - std::max(last_work(trace_, limits_), last_start) < limits_.busy / 2;
-  return has_settled(now) || (now - std::max(since_, trace_.skipped.last()) >= 2 * limits_.busy &&
-                              (is_busy || true_since_));
+  const Duration without_skip = now - std::max(since_, trace_.skipped.last());
+  return has_settled(now) || (without_skip >= 2 * limits_.busy && (is_busy || holds));
 }
 
-bool CheckSchedule::is_quiet(Time now) const {
+bool CheckSchedule::is_quiet(Time now, Time recovered, Duration recovery) const {
   const auto has_passed = [&](Time from, Duration time) {
     return now >= trace_.skipped.deadline(from, time);
   };
-  const Time recovered = false_results_ > 0 ? true_since_.value_or(now) : since_;
-  if ((had_faults_ || false_results_ > 0) && !has_passed(recovered, limits_.recovery)) return false;
+  if (!has_passed(recovered, recovery)) return false;
   return has_passed(std::max(since_, last_work(trace_, limits_)), limits_.silence) ||
          has_passed(recovered, limits_.busy + limits_.silence);
 }
 
-// Each run of a check costs a process, so the pauses grow quickly.
 bool CheckSchedule::is_due(Time now, Time last_start) const {
-  if (is_out_of_time(now, last_start)) return true;
-  if (last_run_ && !true_since_)
-    return now >= trace_.skipped.deadline(
-                      *last_run_, 4s * (std::int64_t{1} << (2 * std::min(false_results_, 5))));
-  return is_quiet(now) && !(last_run_ && limits_.settles);
+  ENSURE(phase_ != CheckPhase::done);
+  const bool holds = phase_ == CheckPhase::confirming || phase_ == CheckPhase::settling;
+  if (is_out_of_time(now, last_start, holds)) return true;
+
+  // Each run of a check costs a process, so the pauses grow quickly.
+  const Duration pause = 4s * (std::int64_t{1} << (2 * std::min(false_results_, 5)));
+  switch (phase_) {
+    case CheckPhase::awaiting_quiet:
+      return is_quiet(now, since_, had_faults_ ? limits_.recovery : Duration{});
+    case CheckPhase::awaiting_true: return now >= trace_.skipped.deadline(last_run_, pause);
+    case CheckPhase::confirming: return is_quiet(now, last_run_, limits_.recovery);
+    case CheckPhase::settling:
+    case CheckPhase::done: break;
+  }
+  return false;
 }
 
 bool CheckSchedule::take_results(Time now, Time last_start) {
-  last_run_ = now;
   const bool holds = std::ranges::all_of(
       trace_.checks, [](const auto& one) { return one.second.holds() || one.second.is_final; });
-  true_since_ = holds ? std::optional(true_since_.value_or(now)) : std::nullopt;
-  if (!holds) ++false_results_;
+  CheckOutcome outcome = CheckOutcome::holds;
+  if (!holds) {
+    outcome = trace_.has_violation() ? CheckOutcome::violated : CheckOutcome::broken;
+    ++false_results_;
+  }
 
-  if (is_out_of_time(now, last_start)) return true;
-  if (!holds) return !trace_.has_violation() && false_results_ >= attempts_to_run;
-  return !limits_.settles && (false_results_ == 0 || *true_since_ < now);
+  last_run_ = now;
+  phase_ = next_phase(
+      phase_, {outcome, limits_.settles, is_out_of_time(now, last_start, holds), false_results_});
+  return phase_ == CheckPhase::done;
+}
+
+CheckOutcome outcome_of(const CheckResult& result) {
+  if (!result.failure.empty()) return CheckOutcome::broken;
+  return result.violations.empty() ? CheckOutcome::holds : CheckOutcome::violated;
 }
 
 SystemVerdict check_system(const SystemTrace& trace, bool is_disturbed) {

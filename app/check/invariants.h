@@ -5,6 +5,7 @@
 // quiet, and one that is false gets the whole settle time.
 #pragma once
 
+#include "app/check/check_states.h"
 #include "app/check/verdict.h"
 
 namespace faultline::harness {
@@ -23,6 +24,8 @@ QuietLimits quiet_limits_for(std::span<const Expectation> expectations);
 /// Returns when a service last moved data, apart from the background.
 Time last_work(const SystemTrace& trace, const QuietLimits& limits);
 
+CheckOutcome outcome_of(const CheckResult& result);
+
 /// The wait after the input and the faults. All times are the world's.
 class CheckSchedule {
  public:
@@ -39,15 +42,17 @@ class CheckSchedule {
   }
 
  private:
-  bool is_out_of_time(Time now, Time last_start) const;
-  bool is_quiet(Time now) const;
+  bool is_out_of_time(Time now, Time last_start, bool holds) const;
+  /// `recovered` is when the faults ended, or when the checks became true.
+  bool is_quiet(Time now, Time recovered, Duration recovery) const;
 
   const SystemTrace& trace_;
   const QuietLimits& limits_;
   const Time since_;
   const bool had_faults_;
-  std::optional<Time> last_run_;
-  std::optional<Time> true_since_;
+
+  CheckPhase phase_ = CheckPhase::awaiting_quiet;
+  Time last_run_{};
   int false_results_ = 0;
 };
 

@@ -8,7 +8,9 @@
 #include <set>
 
 #include "app/check/baselines.h"
+#include "app/explain/traffic_text.h"
 #include "app/trace/server_log.h"
+#include "base/check.h"
 #include "harness/faults/words.h"
 
 namespace faultline::harness {
@@ -24,9 +26,10 @@ std::string last_words_of(const ProgramStart& start) {
 
 /// The stack trace of a JVM or of Go pushes its message out of the last lines.
 std::string error_before_last_lines(const AppTrace& seen, const ProgramStart& start) {
+  constexpr std::size_t compared_bytes = 150;  // The two are cut at different lengths.
   const auto is_shown = [&](const ErrorLine& error) {
     return std::ranges::any_of(start.last_lines, [&](const std::string& line) {
-      return one_line(line, SIZE_MAX) == error.text;
+      return one_line(line, compared_bytes) == one_line(error.text, compared_bytes);
     });
   };
   if (seen.error_lines.empty() || std::ranges::any_of(seen.error_lines, is_shown)) return {};
@@ -44,13 +47,11 @@ std::string evidence_and_advice(const AppTrace& seen, const std::string& words,
 /// Returns sentences on what Faultline itself has refused, defaulted or replaced. Each sentence
 /// starts with a space.
 std::string interference_in(const AppTrace& seen) {
-  const auto& [versions, responses, unreadable, variables] = seen.interference;
+  const auto& [unsupported, responses, unreadable, variables] = seen.interference;
   std::string text;
-  if (!versions.empty())
-    text += fmt::format(
-        " The brokers have refused {}, as the current release of their product does. Upgrade the "
-        "client, or let it negotiate its versions.",
-        listed({versions.begin(), versions.end()}));
+  if (!unsupported.empty())
+    text += fmt::format(" Upgrade the client, or let it negotiate its versions, because {}.",
+                        unsupported_requests_text(seen.interference));
   if (!responses.empty())
     text += fmt::format(
         " The mock server has answered {} with its default, 200 and {{}}. Use --respond to change "
@@ -308,6 +309,56 @@ BaselineCheck check_same_output(const Program& program, const AppTrace& first,
   return failure;
 }
 
+std::string idleness_text(const Traffic& traffic) {
+  std::vector<ChannelName> idle = idle_channels_of(traffic, true);
+  const std::string text = "it waits on " + channel_list(idle) + ", and has received nothing there";
+  std::erase_if(idle, [&](const ChannelName& one) { return !traffic.channels.at(one).is_missing; });
+  return idle.empty()
+             ? text
+             : text + ". The brokers lack " + channel_list(idle) + " (--topic creates a topic)";
+}
+
+/// Returns the last process that has exited, or else the last one.
+const ProgramStart& last_exit_in(const ProcessTrace& seen) {
+  const auto last = std::find_if(seen.starts.rbegin(), seen.starts.rend(),
+                                 [](const ProgramStart& one) { return one.exit.has_value(); });
+  return last != seen.starts.rend() ? *last : seen.starts.back();
+}
+
+std::string exits_text(const ProcessTrace& seen) {
+  const std::int64_t crashes = std::ranges::count_if(seen.starts, &ProgramStart::has_crashed);
+  if (crashes == 0) return "the program exits at each start, without a port or a request";
+  return fmt::format("the program crashed {}: it {}", counted(crashes, "time"),
+                     how_it_ended(last_exit_in(seen)));
+}
+
+std::string defect_text(const Defect& defect, const WireTrace& wire, const ProcessTrace& process) {
+  switch (defect.kind) {
+    case Defect::Kind::keeps_ending: return exits_text(process);
+    case Defect::Kind::refused_write: return refusal_text(wire.traffic.writes.at(defect.write));
+    case Defect::Kind::idle_consumer: return idleness_text(wire.traffic);
+    case Defect::Kind::disconnected:
+      return "it has received no message or request, and has written nothing for the input";
+    case Defect::Kind::unsupported: break;
+  }
+  const std::set<std::string>& unreadable = wire.interference.unreadable;
+  if (unreadable.empty()) return "the program needs a request that is not supported";
+  return fmt::format(
+      "the program talks to {}, which Faultline cannot read. docs/applications/reference.md "
+      "lists the protocols that it reads, all without TLS",
+      listed({unreadable.begin(), unreadable.end()}));
+}
+
+/// Returns the item of `unused` that allows the defect, or an empty text if none does.
+std::string unused_item_for(const Defect& defect, const Traffic& traffic, const Program& program) {
+  if (defect.kind == Defect::Kind::refused_write)
+    return traffic.writes.at(defect.write).channel.text();
+  if (defect.kind == Defect::Kind::keeps_ending || defect.kind == Defect::Kind::unsupported)
+    return {};
+  const std::vector<ChannelName> idle = idle_channels_of(traffic, true);
+  return idle.size() == 1 ? idle.front().text() : program.name;
+}
+
 }  // namespace
 
 BaselineFailure with_variations(BaselineFailure failure, const Variations& found,
@@ -342,14 +393,6 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
   const std::string work_left = work_left_in(seen, expectation);
   const std::string interference = interference_in(seen);
   const std::string obstacles = obstacles_in(seen) + interference;
-
-  if (const std::set<std::string>& unreadable = seen.interference.unreadable; !unreadable.empty())
-    return BaselineFailure(
-        BaselineFailure::Kind::cannot_test,
-        fmt::format(
-            "the program talks to {}, which Faultline cannot read. docs/applications/reference.md "
-            "lists the protocols that it reads, all without TLS",
-            listed({unreadable.begin(), unreadable.end()})));
 
   const std::string crashes = crashes_in(seen);
   const bool lacks_commits =
@@ -390,7 +433,7 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
                     channels_text(program.writes), hint, details));
   if (is_empty) {
     const std::string guess =
-        seen.interference.refused_versions.empty() ? " " + why_nothing(program, seen) : "";
+        seen.interference.unsupported.empty() ? " " + why_nothing(program, seen) : "";
     return BaselineFailure(
         BaselineFailure::Kind::tested_nothing,
         fmt::format("in the fault-free baseline, the program wrote nothing to {}.{}",
@@ -456,6 +499,50 @@ BaselineCheck check_agreement(const Program& program, const AppTrace& first,
                               const AppTrace& second) {
   TRY(check_same_output(program, first, second));
   return check_traceable(program, second);
+}
+
+BaselineFailure failure_for(std::span<const Defect> defects,
+                            std::span<const TracedApp> applications) {
+  using enum Defect::Kind;
+  ENSURE(!defects.empty());
+  BaselineFailure failure;
+  std::vector<std::string> parts;
+  std::set<std::string> items;
+  std::set<std::size_t> quoted;
+  for (const Defect& defect : defects) {
+    const auto& [seen, expectation] = applications[defect.application];
+    const std::string name = applications.size() > 1 ? expectation.program.name + ": " : "";
+    std::string& text = parts.emplace_back(
+        fmt::format("{}in the fault-free baseline, {}.", name, defect_text(defect, seen, seen)));
+    items.insert(unused_item_for(defect, seen.traffic, expectation.program));
+    if (!quoted.insert(defect.application).second) continue;
+
+    const ProgramStart& start =
+        defect.kind == keeps_ending ? last_exit_in(seen) : seen.starts.back();
+    if (defect.kind == keeps_ending && start.has_crashed())
+      failure.kind = BaselineFailure::Kind::crashed;
+    const std::string words = error_before_last_lines(seen, start) + last_words_of(start);
+    text += defect.kind == refused_write
+                ? obstacles_in(seen)
+                : evidence_and_advice(seen, words, obstacles_in(seen) + interference_in(seen));
+  }
+
+  const std::vector<ChannelName> unread = unread_channels_in(applications);
+  if (!unread.empty() &&
+      (defects.back().kind == idle_consumer || defects.back().kind == disconnected))
+    parts.push_back("Written, and read by no service: " + channel_list(unread) + ".");
+  if (!items.contains(""))
+    parts.push_back(
+        fmt::format(R"(If that is intended, add unused = ["{}"] to the test (--unused).)",
+                    fmt::join(items, R"(", ")")));
+  failure.text = fmt::format("{}", fmt::join(parts, "\n"));
+  return failure;
+}
+
+std::string unsupported_requests_text(const Interference& interference) {
+  std::vector<std::string> texts;
+  for (const auto& [key, request] : interference.unsupported) texts.push_back(request.text);
+  return texts.empty() ? "" : "the brokers close the connection at " + listed(texts);
 }
 
 std::string crashes_in(const AppTrace& baseline) {

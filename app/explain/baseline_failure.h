@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "app/trace/expectation.h"
+#include "app/check/participation.h"
 
 namespace faultline::harness {
 
@@ -57,6 +57,13 @@ BaselineCheck check_identities(const Program& program, const AppTrace& seen);
 /// Checks that two baselines agree. Requires: their comparisons have been chosen.
 BaselineCheck check_agreement(const Program& program, const AppTrace& first,
                               const AppTrace& second);
+
+/// Requires: there is a defect.
+BaselineFailure failure_for(std::span<const Defect> defects,
+                            std::span<const TracedApp> applications);
+
+/// Returns a text such as "the brokers close the connection at Fetch version 3", or an empty one.
+std::string unsupported_requests_text(const Interference& interference);
 
 /// Returns a text such as "in the fault-free baseline, the program crashed 2 times: ...", with the
 /// program's last lines. The text is empty if the program did not crash.

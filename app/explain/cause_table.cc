@@ -36,6 +36,8 @@ std::span<const CauseRow> cause_table() {
        "it published {it} without asking for a confirm, and the message never reached {s0}"},
       {loss, "no-offset", "skipped+final", starts_at_end,
        "it had no committed offset, started at the end of its input, and skipped {it}"},
+      {loss, "deleted-unread", "committed+final+blind*", deletes_unread,
+       "it {0}, although that process had not read it"},
       {loss, "commit-outside", "committed+final+offset-transactional* / written+transactional",
        ack_outside_transaction,
        "it {0} outside of a transaction, and no transaction with {it} was committed"},
@@ -60,7 +62,7 @@ std::span<const CauseRow> cause_table() {
       {loss, "failure-committed", "failed+final-unawaited =committed*", ack_of_failure,
        "it {1}, although its write of {it} had failed"},
       {loss, "outage-then-exit", "outage committed* =ended+finished", ack_of_failure,
-       "it {1}, although no write of {it} had succeeded. {s0} was out of reach meanwhile"},
+       "it {1}, although no write of {it} had succeeded. Meanwhile {0}"},
       {loss, "commit-on-close", "committed+final+closing* =ended", ack_on_close,
        "it {0}, and {1} before {missing}"},
       {loss, "commit-on-revoke", "!failed committed+final+at_rebalance* !failed =ended",
@@ -71,7 +73,7 @@ std::span<const CauseRow> cause_table() {
        "it {0} while that input waited in its memory, and {1} before {missing}"},
       {loss, "timer-in-outage",
        "outage committed+final* =ended-cut_short / written+call committed+on_timer", early_ack,
-       "it {1} while {s0} was out of reach, and {2} before {missing}"},
+       "it {1} while {0}, and {2} before {missing}"},
       {loss, "commit-on-timer", "committed+final* =ended / committed+on_timer", ack_on_timer,
        "it {0}, and {1} before {missing}"},
       {loss, "commit-before-send", "committed+final* =ended / committed written+buffered",
@@ -85,7 +87,7 @@ std::span<const CauseRow> cause_table() {
        unconfirmed,
        "it {0} without a confirm of its publish. It waits for none in the baseline either"},
       {loss, "outage-then-end", "outage committed* =ended / written committed", ack_of_failure,
-       "it {1}, although no write of {it} had succeeded. {s0} was out of reach meanwhile"},
+       "it {1}, although no write of {it} had succeeded. Meanwhile {0}"},
       {loss, "early-commit", "committed+final+offset* =ended", early_ack,
        "it {0}, and {1} before {missing}"},
       {loss, "early-ack", "committed+final-offset* / committed written", early_ack,
@@ -101,7 +103,10 @@ std::span<const CauseRow> cause_table() {
       {loss, "early-mark", "stored+call* received+final !outage committed", early_mark,
        "it noted {it} in {s0} before {missing}. At the next delivery it {2} without a write"},
       {loss, "outage", "outage committed*", ack_of_failure,
-       "it {1}, although no write of {it} had succeeded. {s0} was out of reach meanwhile"},
+       "it {1}, although no write of {it} had succeeded. Meanwhile {0}"},
+      {loss, "outage-after-commit", "committed+final* outage !=ended / committed written",
+       ack_of_failure,
+       "it {0} before {missing}. Then {1}, and the program went on without that write"},
       {loss, "bad-record-later", "bad_record committed+final", lost_with_bad_record,
        "{rest}. The only fault was {0}"},
       {loss, "unwritten-at-rebalance", "committed+final+at_rebalance*", ack_on_revoke,
@@ -109,6 +114,11 @@ std::span<const CauseRow> cause_table() {
       {loss, "skipped-after-restart", "received =ended received+final committed", none,
        "it {1} before {missing}. Its next process received that again, and {3} without a write"},
       {loss, "committed", "committed+final*", none, "it {0}, and {fate}"},
+      {loss, "noted-early",
+       "received+final-forgotten =marked+of_input* =ended !dropped+from_end / marked+of_input "
+       "written",
+       early_ack,
+       "it {1}, which names the message, and {2} before {missing}. No process received it again"},
 
       // Its queue has given it up.
       {loss, "exclusive-queue", "declared+of_input+exclusive disconnected dropped+final",
@@ -137,13 +147,12 @@ std::span<const CauseRow> cause_table() {
        "it {0}, which leaves nothing in {s0} to deliver again, and did not repeat its write, which "
        "failed"},
       {loss, "forgotten-outage", "received+final+forgotten outage", no_ack,
-       "it {0}, which leaves nothing in {s0} to deliver again, and never wrote it. {s1} was out of "
-       "reach after that"},
+       "it {0}, which leaves nothing in {s0} to deliver again, and never wrote it. Meanwhile {1}"},
       {loss, "position-failed", "received+final+by_position =failed* !=ended",
        position_past_failure,
        "it {0}, did not repeat its write, which failed, and went on to later messages"},
       {loss, "position-outage", "received+final+by_position outage !=ended", position_past_failure,
-       "it {0}, never wrote it, and went on to later messages. {s1} was out of reach after that"},
+       "it {0}, never wrote it, and went on to later messages. Meanwhile {1}"},
       {loss, "job-failed", "received+final+by_script =failed", job_not_retried,
        "its write of {it} failed, and {s0} did not deliver the job again"},
       {loss, "producer-ended", "!received failed+last+buffered+unawaited =ended+cut_short",
@@ -255,6 +264,9 @@ std::span<const Fix> general_fixes() {
        "One record that cannot be processed must not take others with it. Handle the error for "
        "each record and not for the whole batch, and after a refused batch write its records one "
        "by one."},
+      {deletes_unread, either, "unread-input-deleted",
+       "A request that empties or trims a queue also deletes the messages that still wait. Delete "
+       "only those whose work is done, and do not empty the queue at a start."},
       {early_mark, either, "marked-before-processing",
        "If the program skips records that it has seen, mark a record as processed in the same "
        "transaction as its work. Or mark it afterwards, and make the work safe to repeat."},

@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/text.h"
 #include "harness/faults/words.h"
+#include "reports/explanation_text.h"
 
 namespace faultline::harness {
 namespace {
@@ -21,10 +22,11 @@ constexpr std::string_view action_names =
 constexpr std::string_view trait_names =
     "last final unseen unawaited partial held first_copy second_copy of_input request offset "
     "queued forgotten by_position by_script from_end reassigned new_group at_limit exclusive "
-    "holding reclaims untouched requeued closing at_rebalance overtaken on_timer cumulative call "
-    "printed "
-    "publish one_way buffered unreplicated transient item deduplicated anonymous new_session "
-    "transactional with_input unfenced other_value of_record finished cut_short";
+    "holding reclaims untouched requeued closing at_rebalance overtaken on_timer cumulative blind "
+    "call printed publish one_way buffered unreplicated transient item deduplicated anonymous "
+    "new_session transactional with_input unfenced other_value of_record finished cut_short";
+static_assert(std::ranges::count(action_names, ' ') == static_cast<int>(Action::unread));
+static_assert(std::ranges::count(trait_names, ' ') + 1 == static_cast<int>(Trait::count));
 
 template <class Enum>
 Enum value_named(std::string_view name, std::string_view names) {
@@ -64,11 +66,26 @@ std::vector<Wanted> parse_pattern(std::string_view pattern) {
   return all;
 }
 
+/// Each wrong record is matched against the same rows, so these are parsed only once.
+const std::vector<Wanted>& parsed_once(std::string_view pattern_of_row) {
+  static const auto all = [] {
+    std::map<std::string_view, std::vector<Wanted>> made;
+    for (const CauseRow& row : cause_table()) {
+      const std::size_t slash = row.pattern.find('/');
+      for (const std::string_view part :
+           {row.pattern.substr(0, slash), row.pattern.substr(slash + 1)})
+        made[part] = parse_pattern(part);
+    }
+    return made;
+  }();
+  return all.at(pattern_of_row);
+}
+
 /// Finds the earliest steps that fit a pattern.
 class Matcher {
  public:
   Matcher(std::string_view pattern, const Steps& steps)
-      : wanted_(parse_pattern(pattern)), steps_(steps) {}
+      : wanted_(parsed_once(pattern)), steps_(steps) {}
 
   bool match() { return match_from(0, 0, nullptr); }
 
@@ -97,7 +114,7 @@ class Matcher {
     return word == wanted_.size();
   }
 
-  const std::vector<Wanted> wanted_;
+  const std::vector<Wanted>& wanted_;
   const Steps& steps_;
   std::set<std::pair<std::size_t, std::size_t>> tried_;
 };
@@ -156,6 +173,14 @@ std::string replaced(std::string text, const std::map<std::string, std::string>&
   return text;
 }
 
+/// Returns what the run shows of why a process that went on did not write the record.
+std::string obstacle_in(const Steps& run) {
+  if (const Step* failed = last_step(run, Action::failed))
+    return " (its last attempt: " + one_line(failed->text, 200) + ")";
+  const Step* outage = last_step(run, Action::outage);
+  return outage != nullptr ? " (meanwhile " + outage->text + ")" : "";
+}
+
 std::string sentence_of(const CauseRow& row, const Matcher& matcher, const Steps& run,
                         const CauseWords& given, const std::string& rest) {
   std::map<std::string, std::string> words{{"it", given.it},
@@ -178,7 +203,8 @@ std::string sentence_of(const CauseRow& row, const Matcher& matcher, const Steps
     const std::string missing =
         step->action == Action::stored ? "it had written it to " + given.output : given.missing;
     words["fate"] = end != run.end() ? end->text + " before " + missing
-                                     : fmt::format("never wrote {} to {}", given.it, given.output);
+                                     : fmt::format("never wrote {} to {}{}", given.it, given.output,
+                                                   obstacle_in(run));
   }
   return replaced(std::string(row.text), words);
 }
@@ -191,11 +217,16 @@ std::string first_difference_in(const Steps& run, const Steps& baseline, const C
                ? '"' + one_line(texts[both.first_difference], 100) + '"'
                : "nothing";
   };
-  if (step_in(both.run) == step_in(both.baseline)) return {};
+  std::string own = step_in(both.run);
+  if (own == step_in(both.baseline)) {
+    const std::string rest = reports::hidden_difference(both);
+    if (rest.empty()) return {};
+    own = '"' + one_line(rest, 100) + '"';
+  }
   return fmt::format(
       "the cause is not known. The first step of {} that differs is {} in this run, and {} in the "
       "baseline",
-      words.it, step_in(both.run), step_in(both.baseline));
+      words.it, own, step_in(both.baseline));
 }
 
 FoundCause first_match(std::span<const CauseRow> rows, Symptom symptom, const Steps& run,
@@ -208,7 +239,7 @@ FoundCause first_match(std::span<const CauseRow> rows, Symptom symptom, const St
         (slash < row.pattern.size() && !Matcher(row.pattern.substr(slash + 1), baseline).match()))
       continue;
 
-    Explanation found;
+    Explanation found{.row = row.name};
     if (row.mistake == Mistake::of_library) {
       found.fix = matcher.matched.front().second->fix;
     } else if (row.mistake != Mistake::none) {

@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 #include "app/check/controls.h"
 #include "app/check/invariants.h"
+#include "app/explain/cause_groups.h"
 #include "app/explain/code_leads.h"
 #include "app/explain/failed_check.h"
 #include "app/explain/file_causes.h"
@@ -28,6 +29,13 @@ using checkers::OutputRecord;
 using Failures = std::vector<const Mismatch*>;
 
 constexpr std::size_t changed_bytes_shown = 120;
+
+/// The records of a run that break one rule.
+struct WrongRecords {
+  std::string_view rule;
+  std::string impact;
+  std::vector<RecordGroup> groups;
+};
 
 class VerdictReporter {
  public:
@@ -63,10 +71,7 @@ class VerdictReporter {
     add_counts();
 
     if (verdict_.is_stall) report_stall();
-    report_missing();
-    report_changed();
-    report_surplus();
-    report_disorder();
+    report_wrong_records();
     report_assertions();
     report_warnings();
 
@@ -89,7 +94,7 @@ class VerdictReporter {
   /// Reports a finding about the whole system, with the requests and the log of this application.
   void report_of_system(std::string_view rule, const std::string& impact, const Explanation& cause,
                         const std::string& check) {
-    report_as_is(rule, impact, cause, check);
+    report_as_is(rule, impact, {RecordGroup{cause}}, check);
     result_.outcome = AppOutcome::broken;
   }
 
@@ -139,12 +144,49 @@ class VerdictReporter {
                        program_.confirms.empty() ? "" : "confirmed ");
   }
 
-  void report_disorder() {
+  std::vector<RecordGroup> groups_of(
+      const Failures& failures, std::string_view symptom,
+      const std::function<Explanation(const Mismatch&)>& explain_one) {
+    std::vector<Explanation> causes;
+    for (const Mismatch* one : failures) {
+      const OutputRecord* record =
+          one->kind == Mismatch::Kind::absent ? &*one->expected : one->written;
+      causes.push_back(explained(record, explain_one(*one)));
+      if (follower().is_exhausted()) break;
+    }
+
+    std::vector<RecordGroup> groups = group_by_cause(causes, symptom);
+    for (RecordGroup& group : groups) group.cause = with_kill_at_file(group.cause, seen_);
+    if (causes.size() < failures.size())
+      groups.push_back({{"these records were not examined, because there are too many"},
+                        failures.size() - causes.size(),
+                        symptom});
+    return groups;
+  }
+
+  // The result shows only the first finding of a run, so each has the mistakes of the others too.
+  void report_wrong_records() {
+    add_missing();
+    add_changed();
+    add_surplus();
+    add_disorder();
+    for (WrongRecords own : wrong_) {
+      for (const WrongRecords& other : wrong_) {
+        if (std::ranges::count(run_.scenario.tolerate, other.rule) == 0)
+          add_other_mistakes(own.groups, other.groups);
+      }
+      report_as_is(own.rule, where() + own.impact, own.groups, "");
+    }
+  }
+
+  void add_disorder() {
     const Failures late = difference_.failures(Mismatch::Kind::reordered);
     if (late.empty()) return;
-    report(program_rules::reordered,
-           share_of(late.size()) + " came after later records of their keys",
-           explained(late[0]->written, follower().explain_disorder(*late[0]->written)));
+    wrong_.push_back({program_rules::reordered,
+                      share_of(late.size()) + " came after later records of their keys",
+                      groups_of(late, "reordered", [this](const Mismatch& one) {
+                        return follower().explain_disorder(*one.written);
+                      })});
   }
 
   void report_stall() {
@@ -165,40 +207,47 @@ class VerdictReporter {
     report(program_rules::stalled, impact, explained(nullptr, explain_stall(seen_)));
   }
 
-  void report_missing() {
-    const Failures lost = difference_.failures(Mismatch::Kind::absent);
-    if (lost.empty()) return;
-    const OutputRecord& first = *lost[0]->expected;
-    Explanation explanation = follower().explain_loss(first);
+  Explanation explain_missing(const OutputRecord& record) {
+    Explanation explanation = follower().explain_loss(record);
 
     // A record without an id may be there in another form. Unexpected printed lines are often just
     // log messages.
     const auto other = std::ranges::find_if(difference_.mismatches, [&](const Mismatch& one) {
-      return one.kind == Mismatch::Kind::unexpected && one.written->topic == first.topic;
+      return one.kind == Mismatch::Kind::unexpected && one.written->topic == record.topic;
     });
     if (explanation.fix == nullptr && other != difference_.mismatches.end() &&
-        first.inputs.empty() && !first.topic.empty() && !is_last_value())
+        record.inputs.empty() && !record.topic.empty() && !is_last_value())
       explanation.text = fmt::format(
           "it wrote others instead, such as {}. If those are the same records, select their "
           "identifying part with --id. If they are sums, use --guarantee last-value",
           quoted_bytes(other->written->id));
-
-    report(program_rules::lost,
-           fmt::format(
-               "{} never reached {}", share_of(lost.size()),
-               program_.confirms.empty() ? outputs_text(lost) : channels_text(program_.writes)),
-           explained(&first, explanation));
+    return explanation;
   }
 
-  void report_changed() {
-    const Failures changed = difference_.failures(Mismatch::Kind::changed);
-    if (changed.empty()) return;
-    const Mismatch& first = *changed[0];
+  void add_missing() {
+    const Failures lost = difference_.failures(Mismatch::Kind::absent);
+    if (lost.empty()) return;
+    wrong_.push_back({program_rules::lost,
+                      fmt::format("{} never reached {}", share_of(lost.size()),
+                                  program_.confirms.empty() ? outputs_text(lost)
+                                                            : channels_text(program_.writes)),
+                      groups_of(lost, "lost", [this](const Mismatch& one) {
+                        return explain_missing(*one.expected);
+                      })});
+  }
+
+  std::vector<std::string> wrong_members_of(const Mismatch& changed) const {
     std::vector<std::string> wrong;
-    std::ranges::copy_if(first.members, std::back_inserter(wrong), [&](const std::string& member) {
-      return member != whole_value && !excuse_of_member(first, member, expectation_);
-    });
-    Explanation cause = follower().explain_wrong(*first.written, &*first.expected);
+    std::ranges::copy_if(
+        changed.members, std::back_inserter(wrong), [&](const std::string& member) {
+          return member != whole_value && !excuse_of_member(changed, member, expectation_);
+        });
+    return wrong;
+  }
+
+  Explanation explain_changed(const Mismatch& changed) {
+    const std::vector<std::string> wrong = wrong_members_of(changed);
+    Explanation cause = follower().explain_wrong(*changed.written, &*changed.expected);
     const auto can_ignore = [](const std::string& member) {
       return member.starts_with('/') && member.find(' ') == std::string::npos;
     };
@@ -206,22 +255,34 @@ class VerdictReporter {
       cause.text +=
           fmt::format("{}. If a fault may rightly change that value, pass --ignore {}",
                       cause.text.empty() ? "the cause is not known" : "", fmt::join(wrong, ","));
-
-    const std::string members = wrong.empty() ? "" : " in " + listed(wrong);
-    const std::string key = is_last_value() ? quoted_bytes(first.written->key) + " with " : "";
-    report(program_rules::wrong_value,
-           fmt::format("{} {} a wrong value{}, such as {}{} instead of {}",
-                       share_of(changed.size()), is_last_value() ? "ended with" : "had", members,
-                       key, quoted_bytes(first.written->id, changed_bytes_shown),
-                       quoted_bytes(first.expected->id, changed_bytes_shown)),
-           explained(first.written, cause));
+    return cause;
   }
 
-  void report_surplus() {
+  void add_changed() {
+    const Failures changed = difference_.failures(Mismatch::Kind::changed);
+    if (changed.empty()) return;
+    const Mismatch& first = *changed[0];
+    const std::vector<std::string> wrong = wrong_members_of(first);
+    const std::string members = wrong.empty() ? "" : " in " + listed(wrong);
+    const std::string key = is_last_value() ? quoted_bytes(first.written->key) + " with " : "";
+    wrong_.push_back(
+        {program_rules::wrong_value,
+         fmt::format("{} {} a wrong value{}, such as {}{} instead of {}", share_of(changed.size()),
+                     is_last_value() ? "ended with" : "had", members, key,
+                     quoted_bytes(first.written->id, changed_bytes_shown),
+                     quoted_bytes(first.expected->id, changed_bytes_shown)),
+         groups_of(changed, "wrong",
+                   [this](const Mismatch& one) { return explain_changed(one); })});
+  }
+
+  void add_surplus() {
     if (const Failures copies = difference_.failures(Mismatch::Kind::duplicated); !copies.empty())
-      report(program_rules::duplicated,
-             fmt::format("{} reached {} twice", share_of(copies.size()), outputs_text(copies)),
-             explained(copies[0]->written, follower().explain_duplicate(*copies[0]->written)));
+      wrong_.push_back(
+          {program_rules::duplicated,
+           fmt::format("{} reached {} twice", share_of(copies.size()), outputs_text(copies)),
+           groups_of(copies, "duplicated", [this](const Mismatch& one) {
+             return follower().explain_duplicate(*one.written);
+           })});
 
     const Failures unexpected = difference_.failures(Mismatch::Kind::unexpected);
     if (unexpected.empty()) return;
@@ -231,12 +292,14 @@ class VerdictReporter {
     });
     std::string noun = is_last_value() ? "key" : "record";
     if (is_row) noun = "row";
-    report(
-        program_rules::unexpected,
-        fmt::format("{} has {} that the baseline does not have, such as {}",
-                    program_.output(extra.topic).in_words(), counted(std::ssize(unexpected), noun),
-                    quoted_bytes(is_last_value() && !is_row ? extra.key : extra.id)),
-        explained(&extra, follower().explain_wrong(extra)));
+    wrong_.push_back(
+        {program_rules::unexpected,
+         fmt::format("{} has {} that the baseline does not have, such as {}",
+                     program_.output(extra.topic).in_words(), counted(std::ssize(unexpected), noun),
+                     quoted_bytes(is_last_value() && !is_row ? extra.key : extra.id)),
+         groups_of(unexpected, "unexpected", [this](const Mismatch& one) {
+           return follower().explain_wrong(*one.written);
+         })});
   }
 
   void report_warnings() {
@@ -308,25 +371,30 @@ class VerdictReporter {
   }
 
   void report(std::string_view rule, const std::string& impact, const Explanation& cause) {
-    report_as_is(rule, where() + impact, with_kill_at_file(cause, seen_), "");
+    report_as_is(rule, where() + impact, {RecordGroup{with_kill_at_file(cause, seen_)}}, "");
   }
 
   void report_as_is(std::string_view rule, const std::string& impact,
-                    const Explanation& explanation, const std::string& check) {
-    const Fix fix = explanation.fix != nullptr ? *explanation.fix : Fix();
-    const AppFinding& found = result_.findings.emplace_back(
-        AppFinding{std::string(rule), impact, explanation.text, std::string(fix.id), program_.name,
-                   text_of(fix, seen_.libraries), first_error_line(), check});
-    checkers::Finding finding{
-        .anomaly = found.rule, .sentence = found.text(), .variant = found.mistake};
-
+                    const std::vector<RecordGroup>& groups, const std::string& check) {
+    ENSURE(!groups.empty());
+    FindingEvidence evidence{{}, {}, first_error(), groups.front().cause.sequences};
     std::set<std::uint32_t> witness;
-    for (const RequestId request : explanation.witness) {
-      if (operation_of_.contains(request)) witness.insert(operation_of_.at(request));
+    for (const auto& [cause, records, symptom] : groups) {
+      const Fix fix = cause.fix != nullptr ? *cause.fix : Fix();
+      evidence.groups.push_back({records, std::string(symptom), cause.text, std::string(fix.id),
+                                 text_of(fix, seen_.libraries), cause.history});
+      evidence.leads.push_back(leads_of(cause, seen_, expectation_));
+      for (const RequestId request : cause.witness) {
+        if (operation_of_.contains(request)) witness.insert(operation_of_.at(request));
+      }
     }
 
-    const FindingEvidence evidence{explanation.history, leads_of(explanation, seen_, expectation_),
-                                   first_error(), found.fix, explanation.sequences};
+    const reports::CauseGroup& first = evidence.groups.front();
+    const AppFinding& found = result_.findings.emplace_back(
+        AppFinding{std::string(rule), impact, first.cause, first.mistake, program_.name, first.fix,
+                   first_error_line(), check, evidence.groups});
+    checkers::Finding finding{
+        .anomaly = found.rule, .sentence = found.text(), .variant = found.mistake};
     if (evidence.first_error) witness.insert(*evidence.first_error);
     run_.result.program.of_rule.try_emplace(found.rule, evidence);
     finding.witness.assign(witness.begin(), witness.end());
@@ -347,6 +415,7 @@ class VerdictReporter {
   const std::vector<LoggedRequest> requests_ = requests_in(seen_);
   std::map<RequestId, std::uint32_t> operation_of_;
   std::optional<RecordFollower> follower_;
+  std::vector<WrongRecords> wrong_;
   bool has_failed_ = false;
 };
 

@@ -1,8 +1,8 @@
 // Puts the verdict on a run into the program's own terms.
 //
 // The verdict depends only on check/. The explanation comes from the network traffic: who fetched,
-// sent and committed the first wrong record. The variant of the finding is the known mistake that
-// fits that explanation (causes.h).
+// sent and committed each wrong record. The variant of the finding is the known mistake of the
+// largest group of them (causes.h, cause_groups.h).
 #pragma once
 
 #include <span>

@@ -44,6 +44,13 @@ class KillAtFile {
     }
   }
 
+  /// For a process that was killed elsewhere.
+  KillAtFile(const FileTrace& files, std::size_t start) {
+    for (auto call = files.file_calls.rbegin(); call != files.file_calls.rend(); ++call) {
+      if (call->start == start) calls.push_back(&*call);
+    }
+  }
+
   /// Returns nullptr if the process has changed nothing.
   const FileCall* last_change() const {
     const auto found = std::ranges::find_if(calls, [](const FileCall* call) {
@@ -74,6 +81,22 @@ class KillAtFile {
   std::vector<const FileCall*> calls;  // Those of its process, the last one first.
 };
 
+/// Returns whether a later record of the input's partition was there at `end`, and was written only
+/// after it. The next process has then begun between the two, and not at the partition's end.
+bool has_resumed_past(std::size_t input, Time end, const InputTrace& fed, const OutputTrace& out) {
+  std::set<std::vector<std::size_t>> written_later;
+  for (const WrittenRecord& record : out.written) {
+    if (record.at <= end) continue;
+    for (const checkers::OutputRecord& one : out.identity.of_record(record))
+      written_later.insert(one.inputs);
+  }
+  const auto own = std::ranges::find(fed.input, std::vector{input}, &FedRecord::inputs);
+  return std::any_of(own, fed.input.end(), [&](const FedRecord& later) {
+    return later.receipt.queue == own->receipt.queue && later.written < end &&
+           written_later.contains(later.inputs);
+  });
+}
+
 }  // namespace
 
 LoggedRequest logged(const AppTrace& seen, const FileCall& call) {
@@ -103,7 +126,12 @@ LoggedRequest logged(const AppTrace& seen, const FileCall& call) {
 std::optional<Explanation> loss_at_file(const AppTrace& run, const AppTrace& baseline,
                                         std::size_t input, const Steps& steps, bool is_traceable,
                                         const std::string& name) {
-  const KillAtFile kill(run);
+  KillAtFile kill(run);
+  const Step* end = last_step(steps, Step::Action::ended);
+  const bool is_killed_elsewhere = kill.calls.empty() && !run.file_calls.empty() &&
+                                   end != nullptr && !run.starts[end->start].exit;
+  if (is_killed_elsewhere && has_resumed_past(input, end->at, run, run))
+    kill = KillAtFile(run, end->start);
   const FileCall* last = kill.last_change();
   if (last == nullptr) return std::nullopt;
   const auto has_it = [&](const FileCall& call) {
@@ -129,6 +157,7 @@ std::optional<Explanation> loss_at_file(const AppTrace& run, const AppTrace& bas
     return std::nullopt;
   const auto is_neutral = [&](const Step& step) {
     return step.action == Step::Action::received || step.action == Step::Action::ended ||
+           step.outcome == Step::Outcome::not_sent ||
            (step.action == Step::Action::committed && step.start > last->start);
   };
   const auto may_store_position = [&](const ServerCall& call) {

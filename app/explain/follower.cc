@@ -126,7 +126,19 @@ struct RecordFollower::Histories {
   }
 };
 
+bool RecordFollower::is_exhausted() const {
+  constexpr std::size_t entries_read_max = 10'000'000;
+  constexpr std::size_t histories_max = 3000;
+  std::size_t entries = 0;
+  for (const auto* trace : {&run_, &baseline_}) {
+    entries += trace->calls.size() + trace->input.size() + trace->output.size();
+    for (const std::shared_ptr<ServerLog>& log : trace->logs) entries += log->request_count();
+  }
+  return histories_made_ > histories_max || histories_made_ * entries > entries_read_max;
+}
+
 RecordFollower::Histories RecordFollower::follow(const FollowedRecord& followed) const {
+  ++histories_made_;
   const IoChannel& output = program_.output(followed.record.topic);
   return {followed, history_of(run_, followed, output, attribution_),
           history_of(baseline_, followed, output, attribution_)};
@@ -175,7 +187,9 @@ Explanation RecordFollower::cause_of(Symptom symptom, Histories histories) const
                 .value_or(found);
 
   found.input = input;
-  add_writes(histories.run, histories.baseline, found);
+  // The write of a record has no part in where a later process begins.
+  if (found.fix == nullptr || found.fix->mistake != Mistake::starts_at_end)
+    add_writes(histories.run, histories.baseline, found);
   std::erase_if(histories.run, std::mem_fn(&Step::is_circumstance));
   for (std::size_t index = 0; index < histories.run.size(); ++index) {
     if (std::min(index, histories.run.size() - 1 - index) < witness_steps_max / 2 &&
@@ -225,6 +239,8 @@ Explanation RecordFollower::explain_loss(const OutputRecord& record) const {
   if (!followed.input && (output.kind == IoChannel::Kind::server || output.is_command() ||
                           run_.identity.is_last_value()))
     return explain_wrong(record);
+
+  if (record.inputs.size() < 2) return cause_of_loss(follow(followed));
 
   // A join writes after the last of its inputs. If the baseline commits that one only after the
   // write, the program waits for its output, and has merely held the others.
@@ -276,6 +292,7 @@ Explanation RecordFollower::explain_wrong(const OutputRecord& record,
     return found;
   }
 
+  if (std::optional<Explanation> found = explain_by_gap(record)) return *found;
   if (!record.inputs.empty()) {
     Histories histories = follow(with_input(record));
     if (usual != nullptr) histories.baseline = follow(with_input(*usual)).baseline;
@@ -285,6 +302,34 @@ Explanation RecordFollower::explain_wrong(const OutputRecord& record,
   return {fmt::format(
       "the cause is not known, because the writes to {} cannot be traced to their inputs",
       program_.output(record.topic).in_words())};
+}
+
+std::optional<Explanation> RecordFollower::explain_by_gap(const OutputRecord& total) const {
+  if (!is_only_fault_ || !run_.identity.is_last_value() || !total.inputs.empty() ||
+      !program_.output(total.topic).is_topic())
+    return std::nullopt;
+
+  // If the baseline has one value for each input of the key, they belong together in their order.
+  std::vector<std::size_t> inputs;
+  for (const auto& [input, key] : run_.identity.input_ids().keys) {
+    if (key == total.key) inputs.push_back(input);
+  }
+  std::vector<OutputRecord> values;
+  std::ranges::copy_if(baseline_.output, std::back_inserter(values), [&](const OutputRecord& one) {
+    return one.topic == total.topic && one.key == total.key;
+  });
+  const auto gap = std::ranges::find_if(values, [this](const OutputRecord& value) {
+    return std::ranges::count(run_.output, value) == 0;
+  });
+  if (values.size() != inputs.size() || gap == values.end()) return std::nullopt;
+
+  // A later process may have written another value for that input, from a wrong state.
+  Histories histories = follow({*gap, inputs[static_cast<std::size_t>(gap - values.begin())]});
+  const Step* received = last_step(histories.run, Action::received);
+  if (received == nullptr || received->start > 0 ||
+      last_step(histories.run, Action::ended) == nullptr)
+    return std::nullopt;
+  return cause_of_loss(std::move(histories));
 }
 
 std::optional<Explanation> RecordFollower::explain_by_inputs(const OutputRecord& record,

@@ -29,6 +29,9 @@ class RecordFollower {
   Explanation explain_wrong(const checkers::OutputRecord& record,
                             const checkers::OutputRecord* usual = nullptr) const;
 
+  /// Each history is a pass over both traces. Returns whether further ones would take too long.
+  bool is_exhausted() const;
+
  private:
   struct Histories;
 
@@ -37,6 +40,8 @@ class RecordFollower {
   Explanation cause_of(Symptom symptom, Histories histories) const;
   Explanation cause_of_loss(Histories histories) const;
   Explanation cause_of_duplicate(Histories histories) const;
+  /// Explains a wrong running total in a topic by the first input that it lacks.
+  std::optional<Explanation> explain_by_gap(const checkers::OutputRecord& total) const;
   /// Sets `is_any_traceable` if the baseline shows the write of one of the inputs.
   std::optional<Explanation> explain_by_inputs(const checkers::OutputRecord& record,
                                                const std::set<std::size_t>& inputs,
@@ -47,6 +52,7 @@ class RecordFollower {
   const Program& program_;
   const bool is_only_fault_;
   const Attribution attribution_;
+  mutable std::size_t histories_made_ = 0;
 };
 
 /// Explains why a program has made no progress since its last one. With `is_blocked`, that

@@ -133,18 +133,32 @@ void add_outages(Steps& steps, const AppTrace& run, const Steps& usual, const Ap
   const Time to = commit != nullptr ? commit->at : no_deadline;
   const std::size_t start = received->start;
 
+  // A program that commits first still needs its servers for as long as its write usually takes.
+  const Step* usual_receipt = first_step(usual, Action::received);
+  const Step* usual_write = last_step(usual, Action::written);
+  const bool is_timed = commit != nullptr && usual_receipt != nullptr && usual_write != nullptr;
+  const Time write_due = is_timed ? to + (usual_write->at - usual_receipt->at) : to;
+
   for (const std::string& server : servers_needed(usual, baseline)) {
-    const auto is_its = [&](const Outage& one) {
-      return one.server == server && one.from < to && from <= one.to;
-    };
-    const auto has_failed = [&](const ServerCall& call) {
+    const auto outage = std::ranges::find_if(run.outages, [&](const Outage& one) {
+      return one.server == server && one.from < std::max(to, write_due) && from <= one.to;
+    });
+    const auto failed = std::ranges::find_if(run.calls, [&](const ServerCall& call) {
       const bool is_meanwhile =
           call.start == start && from <= call.sent && call.responded.value_or(call.sent) < to;
       return is_meanwhile && call.kind != nullptr && call.server == server &&
              (!call.error.empty() || (!call.responded && !run.starts[start].ended));
-    };
-    if (std::ranges::any_of(run.outages, is_its) || std::ranges::any_of(run.calls, has_failed))
-      steps.push_back({.action = Action::outage, .at = from, .start = start, .server = server});
+    });
+
+    Step step{.action = Action::outage, .at = from, .start = start, .server = server};
+    if (failed != run.calls.end()) {
+      step.text = fmt::format("a request to {} got {}", server,
+                              failed->error.empty() ? "no response" : "an error");
+    } else if (outage != run.outages.end()) {
+      step.text = "a fault disrupted " + (server.empty() ? "the brokers" : server);
+      if (outage->from >= to) step.at = to;
+    }
+    if (!step.text.empty()) steps.push_back(std::move(step));
   }
   sort_by_time(steps);
 }

@@ -18,7 +18,8 @@ Steps history_of(const AppTrace& trace, const FollowedRecord& followed, const Io
                  const Attribution& attribution);
 
 /// Adds an outage for each server that the baseline uses between the record's delivery and its
-/// write, and that was down or failed in the run before the input was committed.
+/// write, and that was down or failed in the run before the input was committed or its write was
+/// due.
 void add_outages(Steps& steps, const AppTrace& run, const Steps& usual, const AppTrace& baseline);
 
 /// Returns the steps of a program that has made no progress since that time.

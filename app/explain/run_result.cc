@@ -1,6 +1,11 @@
 #include "app/explain/run_result.h"
 
 #include <nlohmann/json.hpp>
+#include "reports/explanation_text.h"
+
+namespace faultline::reports {
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CauseGroup, records, symptom, cause, mistake, fix)
+}  // namespace faultline::reports
 
 namespace faultline::sim::process {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StartCounts, copied, cold)
@@ -13,7 +18,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Behaviour, name, probe, server, application, 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ProvokedRow, name, application, server, probes, blocks,
                                    is_one_way, delay)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppFinding, rule, impact, cause, mistake, application, fix,
-                                   error_line, check)
+                                   error_line, check, groups)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RecordCounts, expected, lost, duplicated, wrong, reordered,
                                    dead_letters, failed_requests)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, counts, warnings,
@@ -26,6 +31,13 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, co
                                    failing_batch, hit_rows, provoked, has_kept_bad_input, checks,
                                    has_unconfirmed_failure)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(WorkerMessage, status, number, results, is_final)
+
+std::string AppFinding::text() const {
+  if (groups.size() < 2) return cause.empty() ? impact : impact + ": " + cause;
+  std::string all = impact;
+  for (const reports::CauseGroup& group : groups) all += ". " + reports::group_text(group);
+  return all;
+}
 
 // A program's own lines may be quoted in the sentences, and need not be UTF-8.
 std::string encode(const WorkerMessage& message) {

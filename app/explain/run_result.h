@@ -21,8 +21,10 @@ struct AppFinding {
   std::string fix{};
   std::string error_line{};  // The program's first after a fault that the baseline does not have.
   std::string check{};       // The name of the check that has failed.
+  /// `cause`, `mistake` and `fix` are those of the first group. A worker sends no histories.
+  std::vector<reports::CauseGroup> groups{};
 
-  std::string text() const { return cause.empty() ? impact : impact + ": " + cause; }
+  std::string text() const;
 };
 
 /// The counts of all applications of the run, up to the first one that fails.

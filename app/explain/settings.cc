@@ -112,7 +112,7 @@ std::optional<reports::StackTrace> find_setting(const ClientSetting& setting,
       std::ranges::none_of(list_items(setting.default_of, " "), has_library))
     return std::nullopt;
   return {
-      {fmt::format("No file or variable of the project sets {}, so the default applies, unless a "
+      {fmt::format("No file or variable of the program sets {}, so the default applies, unless a "
                    "dependency changes it.",
                    setting.name)}};
 }

@@ -55,6 +55,14 @@ std::string own_place_of(const Frames& frames) {
   return place;
 }
 
+/// Returns whether the user's code has called its language's own means to wait for another thread.
+bool waits_for_thread(const Frames& frames) {
+  static const RE2 of_runtime(
+      R"(/src/(sync|runtime)/|^java/(util/concurrent|lang)/|/python[\d.]+/(threading|queue|concurrent)\b)");
+  const auto own = std::ranges::find_if(frames, &reports::StackFrame::is_own);
+  return own != frames.begin() && RE2::PartialMatch(std::prev(own)->file, of_runtime);
+}
+
 }  // namespace
 
 bool is_installed(const std::string& file) {
@@ -68,7 +76,10 @@ ThreadDump read_thread_dump(std::span<const std::string> lines, const FindSource
   ThreadDump dump;
   std::string previous;
   std::optional<std::size_t> handler;
+  std::set<std::string> with_other_code;
   for (const std::string& line : lines) {
+    constexpr std::string_view notice = "Other code runs as ";
+    if (line.starts_with(notice)) with_other_code.insert(line.substr(notice.size()));
     re2::StringPiece rest(line);
     if (RE2::Consume(&rest, heading)) dump.threads.emplace_back();
     if (line.starts_with("Handler of ")) handler = dump.threads.size() - 1;
@@ -81,8 +92,8 @@ ThreadDump read_thread_dump(std::span<const std::string> lines, const FindSource
   const std::string go_root = go_root_in(dump);
   for (Frames& frames : dump.threads) {
     for (reports::StackFrame& frame : frames) {
-      const bool is_foreign =
-          is_installed(frame.file) || (!go_root.empty() && frame.file.starts_with(go_root));
+      const bool is_foreign = is_installed(frame.file) || with_other_code.contains(frame.file) ||
+                              (!go_root.empty() && frame.file.starts_with(go_root));
       const auto source = is_foreign ? std::nullopt : find_source(frame.file, frame.line);
       frame.is_own = source.has_value();
       if (source) std::tie(frame.file, frame.source) = *source;
@@ -90,6 +101,20 @@ ThreadDump read_thread_dump(std::span<const std::string> lines, const FindSource
   }
   if (handler) dump.handler = std::exchange(dump.threads[*handler], {});
   return dump;
+}
+
+void disown_stale_frames(ThreadDump& dump,
+                         const std::function<bool(const std::string& file)>& may_have_changed) {
+  for (Frames& frames : dump.threads) {
+    std::string called;
+    for (reports::StackFrame& frame : frames) {
+      const bool names_call = !called.empty() && frame.source.find(called) != std::string::npos;
+      called = frame.function.substr(frame.function.rfind('.') + 1);
+      if (!frame.is_own || names_call || !may_have_changed(frame.file)) continue;
+      frame.is_own = false;
+      frame.source.clear();
+    }
+  }
 }
 
 reports::StackTrace waiting_stack(const ThreadDump& held, const ThreadDump& released,
@@ -102,21 +127,26 @@ reports::StackTrace waiting_stack(const ThreadDump& held, const ThreadDump& rele
   if (std::ranges::none_of(held.threads, has_own_frame))
     return {
         fmt::format("No line is blamed, because no thread was in a source file of the project at "
-                    "{}. The client may send it in the background.",
+                    "{}. The client may send it in the background, or the code that ran differs "
+                    "from its source.",
                     request)};
   if (released.threads.empty())
     return {"There is none, because the program exited before its threads could be dumped."};
 
   std::map<std::string, std::size_t> there_anyway;
   for (const Frames& frames : released.threads) ++there_anyway[own_place_of(frames)];
+  const Frames* waiting = nullptr;
   for (const Frames& frames : held.threads) {
     if (!has_own_frame(frames)) continue;
     if (std::size_t& count = there_anyway[own_place_of(frames)]; count > 0) {
       --count;
       continue;
     }
-    return {fmt::format("The program waits here for {}.", request), frames};
+    // A thread that waits for the sender is held up too, whichever of them is printed first.
+    if (waiting == nullptr || (waits_for_thread(*waiting) && !waits_for_thread(frames)))
+      waiting = &frames;
   }
+  if (waiting != nullptr) return {fmt::format("The program waits here for {}.", request), *waiting};
   return {
       fmt::format("No line is blamed, because no thread of yours was seen to wait for {}. The "
                   "client may send it in the background.",

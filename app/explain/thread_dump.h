@@ -28,8 +28,14 @@ using FindSource = std::function<std::optional<std::pair<std::string, std::strin
 /// Returns whether the file lies in a folder in which a runtime installs libraries.
 bool is_installed(const std::string& file);
 
-/// A frame is the user's own if it is not installed, and `find_source` finds its file.
+/// A frame is the user's own if it is not installed, `find_source` finds its file, and the dump
+/// does not say that other code runs under that name.
 ThreadDump read_thread_dump(std::span<const std::string> lines, const FindSource& find_source);
+
+/// A source may have changed since it was compiled. A frame in such a file stays the user's own
+/// only if its line names the function that it has called.
+void disown_stale_frames(ThreadDump& dump,
+                         const std::function<bool(const std::string& file)>& may_have_changed);
 
 /// `held` was taken while the request was held back, and `released` at the same instant of a run in
 /// which it was not. `request` is text such as "its commit of offset 8 of in-0".

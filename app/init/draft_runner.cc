@@ -49,16 +49,31 @@ bool is_hopeless(std::span<const TracedApp> applications) {
   // A service may exit until those that it needs have started.
   const std::ptrdiff_t crashes_max = applications.size() == 1 ? 2 : 5;
   constexpr std::size_t failures_max = 3;
+  // A program may put a damaged record back into its queue at once, and for ever.
+  constexpr std::ptrdiff_t deliveries_max = 1'000;
+  const auto delivers_input = [](const ServerCall& call) {
+    return call.kind == &request_kinds::delivery && !(call.inputs.empty() && call.returned.empty());
+  };
   return std::ranges::any_of(applications, [&](const TracedApp& one) {
-    return std::ranges::count_if(one.trace.starts, &ProgramStart::has_crashed) >= crashes_max ||
+    if (std::ranges::count_if(one.trace.calls, delivers_input) > deliveries_max) return true;
+    return std::ranges::count_if(one.trace.starts, &ProgramStart::has_crashed) >=
+               crashes_max * one.expectation.program.count ||
            (one.expectation.program.reads.size() == 1 &&
             one.trace.requests.failed_in_row >= failures_max);
   });
 }
 
+Scenario with_refusal(const Scenario& fault_free, const RefusableWrite& write) {
+  const RequestKind* request = kind_with_probe(write.probe);
+  ENSURE(request != nullptr);
+  const FaultSpec fault = FaultMaker(Moment{request, false}).fault(FaultKind::refuse_record, actor);
+  return scenario_of(run_at(FaultCategory::refusal, {fault}, {Duration{}, write.after_s * 1s}),
+                     fault_free);
+}
+
 Result<Observation> watch_run(Scenario scenario, const ServerData& servers, Duration limit) {
   const auto deadline = std::chrono::steady_clock::now() + limit;
-  scenario.duration = 1s;
+  if (scenario.faults.empty()) scenario.duration = 1s;
   ScenarioInput input = TRY(input_of(scenario));
   TRY(record_enqueued(scenario, servers, input));
 
@@ -142,7 +157,7 @@ Result<> DraftRunner::set_up_servers(const Scenario& scenario) {
 }
 
 Result<Observation> DraftRunner::watch(const Draft& draft, std::int64_t records,
-                                       const std::string& what) {
+                                       const std::string& what, const RefusableWrite& refused) {
   hooks_.on_run(fmt::format("run {} of the program, {}", ++runs_, what));
   Result<Scenario> scenario = hooks_.scenario_of(draft);
   if (!scenario) return scenario.error();
@@ -153,6 +168,7 @@ Result<Observation> DraftRunner::watch(const Draft& draft, std::int64_t records,
   }
   mask_secrets_of(*scenario);
   TRY(set_up_servers(*scenario));
+  if (!refused.probe.empty()) scenario = with_refusal(*scenario, refused);
 
   // The run ends itself at the limit, and keeps what it has seen. That needs some more time.
   const auto work = [&]() -> Result<std::string> {

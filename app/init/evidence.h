@@ -30,13 +30,22 @@ struct InputAttempt {
   std::string evidence{};  // Empty if the run has shown none.
   bool is_aggregate = false;
   bool has_complaint = false;
+  std::optional<std::string> corrected{};  // The template that the complaint asks for.
+  bool takes_anything = false;             // Damaged records reach all of `proven` too.
+  std::string doubt{};  // The question for the user, if the outputs may have dead letters.
 
+  /// A request gets its own response, and the command of `enqueue` needs a sound record.
+  bool takes_damage() const {
+    return !input.channel.empty() && input.enqueue.empty() && seen.responses.empty();
+  }
   bool is_accepted() const;
   /// Returns the keys that are left out of `proven`. To check a cache may give a false alarm, and
   /// to ignore a result may hide a loss. No run tells them apart: both may be read, or expire.
   std::set<std::string> unclear_outputs() const;
   auto rank() const { return std::tuple(!evidence.empty(), is_accepted(), seen.outputs.size()); }
 };
+
+bool is_made_up(const Sample& sample, const Stated& stated);
 
 // Both may make further runs. `idle` is a run without input.
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "app/init/outputs.h"
 #include "app/init/sample_search.h"
 #include "app/init/task_queues.h"
 
@@ -29,12 +28,11 @@ std::vector<InputCandidate> message_inputs(const Observation& idle, const Draft&
   std::vector<InputCandidate> inputs = task_inputs(idle, draft, texts);
   if (!inputs.empty()) return inputs;
   for (const std::string& channel : idle.inputs) {
-    // A program may read its own retries and dead letters.
-    if (!may_be_result(channel) && std::ranges::any_of(idle.inputs, may_be_result)) continue;
     InputCandidate& input = inputs.emplace_back(channel);
     for (const ProjectText& file : texts)
       std::ranges::move(messages_in_async_api(file, channel), std::back_inserter(input.samples));
   }
+  // A channel for retries usually has the longer name, so it is tried later.
   std::ranges::sort(inputs, {}, [](const InputCandidate& one) {
     return std::pair(one.channel.size(), one.channel);
   });

@@ -8,6 +8,7 @@
 
 #include "app/model/cluster.h"
 #include "app/project/compose_jobs.h"
+#include "app/project/compose_network.h"
 #include "app/project/repository.h"
 #include "harness/campaign/masked_output.h"
 #include "harness/programs/presets.h"
@@ -129,8 +130,24 @@ bool NeedSupplier::supply_variable(const std::vector<std::string>& lines) {
   return false;
 }
 
+/// The code or a configuration file may name Docker's host, whose ports are those of localhost.
+bool NeedSupplier::supply_published(const std::string& address) {
+  const std::size_t colon = address.rfind(':');
+  if (!is_docker_host(address.substr(0, colon))) return false;
+  const std::string local = "localhost" + address.substr(colon);
+  if (std::ranges::count(draft_.active("broker_addresses"), local) > 0)
+    return draft_.add("broker_addresses", {address});
+  for (const std::string& word : draft_.active("with")) {
+    if (word.ends_with("://" + local))
+      return draft_.add("with", {word.substr(0, word.size() - local.size()) + address,
+                                 "The program tries this address."});
+  }
+  return false;
+}
+
 bool NeedSupplier::supply_address(const std::string& address) {
   if (!tried_.insert(address).second) return false;
+  if (supply_published(address)) return true;
   const ServerKind* usual = usual_server_at(address);
   if (usual != nullptr && usual->cluster != nullptr)
     return draft_.add("broker_addresses", {address});
@@ -150,6 +167,14 @@ bool NeedSupplier::supply_address(const std::string& address) {
     return false;
   }
 
+  const auto is_same_server = [&](const std::string& word) {
+    const Result<Program> other = preset_for(word);
+    return other && other->name == server->name;
+  };
+  if (!scheme.empty() && std::ranges::any_of(draft_.active("with"), is_same_server))
+    draft_.notes.push_back(fmt::format(
+        "The program tries {}, which now leads to '{}' too. For a separate server, write NAME={}.",
+        address, server->name, url));
   if (scheme.empty()) guessed_mock_servers_[url] = server->name;
   return draft_.add("with",
                     {url, scheme.empty() ? "The program calls this address, and gets a mock server."
@@ -161,6 +186,16 @@ bool NeedSupplier::supply_in_server(const std::string& error) {
   std::string server;
   std::string name;
   if (!RE2::PartialMatch(error, R"(^(\S+)-\d+ )", &server)) return false;
+  // The services of a system may each have a login and a database in one server.
+  constexpr std::pair<const char*, const char*> creations[] = {
+      {R"re(role ("[\w-]+") does not exist)re", R"(create role \1 superuser login)"},
+      {R"re(database ("[\w-]+") does not exist)re", R"(create database \1)"},
+      {R"(Unknown database '([\w-]+)')", R"(create database `\1`)"}};
+  for (const auto& [pattern, statement] : creations) {
+    if (!RE2::Extract(error, pattern, statement, &name)) continue;
+    // The first one goes into the URL, so that the queries of the test use it.
+    if (!tried_.insert(server + pattern).second) return supply_step(server + ":" + name);
+  }
   if (RE2::PartialMatch(error, R"re(role "([\w-]+)" does not exist)re", &name))
     return change_url(server, R"(://(?:[^@/]*@)?)", "://" + name + "@");
   if (RE2::PartialMatch(error, R"re((?:database "|Unknown database ')([\w-]+)["'])re", &name))
@@ -252,10 +287,14 @@ void NeedSupplier::drop_unused() {
       draft_.notes.push_back(fmt::format("The program tries {} in vain.",
                                          line.value.substr(line.value.find("//") + 2)));
     }
-    const ServerKind* kind = kind_named(line.value.substr(0, line.value.find(':')));
-    if (kind != nullptr && kind->compose.may_serve_only_brokers &&
-        !used_servers_.contains(std::string(kind->name)))
-      line = {line.value, "The program has not used it.", false};
+    const Result<Program> server = preset_for(line.value);
+    const ServerKind* kind = server ? kind_named(server->built_in) : nullptr;
+    if (kind == nullptr || !kind->compose.may_serve_only_brokers ||
+        used_servers_.contains(server->name))
+      continue;
+    line = {line.value, "The program has not used it.", false};
+    const std::string note = fmt::format("Left out, because no run has used it: {}.", server->name);
+    if (std::ranges::count(draft_.notes, note) == 0) draft_.notes.push_back(note);
   }
 }
 

@@ -30,6 +30,7 @@ class NeedSupplier {
   bool supply_variable(const std::vector<std::string>& lines);
   bool supply_env_file(const Observation& seen);
   bool supply_address(const std::string& address);
+  bool supply_published(const std::string& address);
   bool supply_in_server(const std::string& error);
   bool supply_table(const std::string& server, const std::string& table);
   bool supply_step(const std::string& step);

@@ -31,6 +31,8 @@ InputsByOutput add_calls(const AppTrace& trace, Observation& seen) {
   for (const ServerCall& call : trace.calls) {
     if (call.kind == nullptr) continue;
     seen.used_servers.insert(server_on_node(call.server));
+    if (is_sql(*call.kind) || call.kind->family == RequestKind::Family::document)
+      seen.used_databases.insert(server_on_node(call.server));
     // What the program writes before its input, as a migration does, is no output.
     const bool is_at_work =
         !call.inputs.empty() || trace.input.empty() || call.sent >= trace.input.front().written;
@@ -46,6 +48,42 @@ InputsByOutput add_calls(const AppTrace& trace, Observation& seen) {
   return sent;
 }
 
+void add_refusable_write(const WireTrace& wire, Time began, Observation& seen) {
+  for (const ServerCall& call : wire.calls) {
+    if (!call.is_write() || call.inputs.empty() || !seen.refusable.probe.empty()) continue;
+    const RequestErrors* errors = errors_of(*call.server_kind, *call.kind);
+    if (errors != nullptr && !errors->of_one_record.empty())
+      seen.refusable = {std::string(call.kind->before.name), (call.sent - began) / 1s + 1};
+  }
+}
+
+void add_retry_outputs(const WireTrace& wire, const InputIds& ids, Observation& seen) {
+  // The key is a process and an input.
+  std::map<std::pair<std::size_t, std::size_t>, std::set<std::string>> written;
+  for (const ServerCall& call : wire.calls) {
+    for (const std::vector<std::size_t>* inputs : {&call.inputs, &call.returned}) {
+      if (call.kind != &request_kinds::delivery) break;
+      for (const std::size_t input : *inputs)
+        seen.retry_outputs.merge(written[{call.start, input}]);
+    }
+
+    const std::vector<std::string_view> words = list_items(call.text, " ");
+    if (!call.is_write() || call.inputs.empty() || words.size() < 2) continue;
+    const std::string place =
+        call.kind == &request_kinds::publish ? std::string(words[1]) : query_for_call(call, ids);
+    for (const std::size_t input : call.inputs)
+      written[{call.start, input}].insert(server_on_node(call.server) + ":" + place);
+  }
+}
+
+void add_logged_errors(const ProcessTrace& process, const InputIds& ids, Observation& seen) {
+  for (const ErrorLine& line : process.error_lines) {
+    seen.errors.emplace(line.form, line.text);
+    if (seen.error_about_input.empty() && !ids.distinct_in(line.text).empty())
+      seen.error_about_input = line.text;
+  }
+}
+
 void add_states(const AppTrace& trace, InputsByOutput sent, Observation& seen) {
   InputsByOutput stored;
   std::map<std::pair<std::string, std::string>, std::string> last;
@@ -58,10 +96,12 @@ void add_states(const AppTrace& trace, InputsByOutput sent, Observation& seen) {
     for (const std::size_t input :
          trace.identity.input_ids().distinct_in(record.key + " " + record.value))
       stored[record.output].insert(input);
+    if (!values.contains(record.output)) seen.examples.push_back(record.value);
     values[record.output].insert(value);
   }
   for (const auto& [output, inputs] : stored) {
     seen.stored_outputs.insert(output);
+    seen.id_counts[output] = inputs.size();
     if (inputs.size() < sent[output].size()) seen.overwritten_outputs.insert(output);
   }
   for (const auto& [place, value] : last)
@@ -81,7 +121,11 @@ void add_last_words(const std::string& name, const AppTrace& trace, Observation&
   seen.last_words.clear();
   for (const ErrorLine& error : trace.error_lines | std::views::reverse |
                                     std::views::take(errors_max) | std::views::reverse) {
-    if (std::ranges::count(lines, error.text) == 0) seen.last_words.push_back(error.text);
+    // The two are cut at different lengths.
+    const auto is_same = [&](const std::string& line) {
+      return one_line(line, 150) == one_line(error.text, 150);
+    };
+    if (std::ranges::none_of(lines, is_same)) seen.last_words.push_back(error.text);
   }
   std::ranges::remove_copy_if(
       lines, std::back_inserter(seen.last_words),
@@ -108,6 +152,9 @@ Observation observe(std::span<const TracedApp> applications) {
         trace.starts.size() == 1)
       seen.skips_partitions = true;
     add_states(trace, add_calls(trace, seen), seen);
+    add_refusable_write(trace, trace.began, seen);
+    add_retry_outputs(trace, trace.identity.input_ids(), seen);
+    add_logged_errors(trace, trace.identity.input_ids(), seen);
     add_last_words(is_alone ? "The program" : name, trace, seen);
   }
   std::erase_if(seen.other_outputs,
@@ -127,7 +174,10 @@ Observation observe(std::span<const TracedApp> applications) {
 }
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ObservedResponse, request, status, body)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Observation, inputs, outputs, other_outputs, missing_topics,
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RefusableWrite, probe, after_s)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Observation, read_back, last_read_back, used_databases,
+                                   refusable, retry_outputs, errors, error_about_input, id_counts,
+                                   examples, inputs, outputs, other_outputs, missing_topics,
                                    missing_steps, script_keys, origins, readers, libraries,
                                    opened_files, missing_addresses, used_servers, default_responses,
                                    server_error, responses, reactions, prints_ids, keeps_one_input,

@@ -1,4 +1,4 @@
-// Finds in the traces of a fault-free run what its programs read, write and lack. Pure.
+// Finds in the traces of a run what its programs read, write and lack. Pure.
 //
 // Each input and output is an item of `reads` or `writes` (programs/channel.h).
 #pragma once
@@ -22,7 +22,17 @@ struct ObservedResponse {
   bool is_refusal() const { return status != 0 && !is_success(); }
 };
 
+/// The first write of an input that a server can be made to refuse.
+struct RefusableWrite {
+  std::string probe;         // Empty if there is none.
+  std::int64_t after_s = 0;  // From the start of the workload, rounded up.
+};
+
 struct Observation : ChannelUse {
+  bool writes_to(const std::string& output) const {
+    return outputs.contains(output) || other_outputs.contains(output);
+  }
+
   std::set<std::string> origins;  // "http://localhost:8080", for each port on which one listens.
   std::map<std::string, std::string> readers;  // The application for each of `inputs`.
   std::set<std::string> libraries;
@@ -31,6 +41,12 @@ struct Observation : ChannelUse {
   std::set<std::string> used_servers;       // They have got a request that Faultline could read.
   std::set<std::string> default_responses;  // See Interference.
   std::string server_error;
+  std::set<std::string> used_databases;  // They have got SQL, or a command for documents.
+  RefusableWrite refusable;
+  /// The outputs after a write to which the same process has received that input again.
+  std::set<std::string> retry_outputs;
+  std::map<std::string, std::string> errors;  // The text for each form of ErrorLine.
+  std::string error_about_input;              // The first of them that has an id.
 
   std::vector<ObservedResponse> responses;
   std::vector<std::string> reactions;  // The lines that were printed once there was input.
@@ -40,6 +56,8 @@ struct Observation : ChannelUse {
   /// For each item of `writes`: its rows, or the last value of each of its keys.
   std::map<std::string, std::set<std::string>> states;
   std::map<std::string, std::size_t> record_counts;  // Likewise, of its different records.
+  std::map<std::string, std::size_t> id_counts;      // Likewise, of the inputs whose ids it has.
+  std::vector<std::string> examples;                 // One record of each item of `writes`.
   std::set<std::string> stored_outputs;  // The items of `writes` in which the harness has read ids.
   std::set<std::string> overwritten_outputs;  // Those of them that have lost some ids again.
   bool has_checked = false;                   // A check has run after a successful request.

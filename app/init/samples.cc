@@ -20,11 +20,6 @@ constexpr std::int64_t sample_time_ms = 1'700'000'000'000;  // A run begins at t
 // The quotes around this text are removed from the template.
 constexpr const char* number_mark = "{{number}}";
 
-bool names_an_id(const std::string& member) {
-  static const RE2 names("(?i:id|key|uuid|guid|.*[_.-](id|key|u?uid))|.*[a-z](Id|U?ID|Key|Uu?id)");
-  return RE2::FullMatch(member, names);
-}
-
 /// Gives one member a placeholder. The others may refer to rows that have to exist. Returns:
 /// whether there was one.
 bool mark_id(JsonValue& record, bool takes_any_text) {
@@ -253,17 +248,15 @@ JsonValue parse_template(std::string text) {
   return parse_json(text);
 }
 
-std::optional<std::string> with_id_in_each_text(const std::string& input_template) {
-  JsonValue record = parse_template(input_template);
-  if (!record.is_object() || record.contains("value_base64")) return std::nullopt;
-  const JsonValue before = record;
-  for (JsonValue& value : record) {
-    // A text without a digit is more likely one of a few allowed words.
-    if (value.is_string() &&
-        RE2::FullMatch(plain_text_of(value), R"(([A-Za-z][\w-]*\d|\d+[A-Za-z])[\w-]*)"))
-      value = "{{id}}";
-  }
-  return record == before ? std::nullopt : std::optional(json_template(record));
+bool names_an_id(const std::string& member) {
+  static const RE2 names("(?i:id|key|uuid|guid|.*[_.-](id|key|u?uid))|.*[a-z](Id|U?ID|Key|Uu?id)");
+  return RE2::FullMatch(member, names);
+}
+
+std::string with_other_value(const std::string& input_template, const std::string& value) {
+  const JsonValue whole = parse_template(input_template);
+  if (!whole.contains("value") || !whole.contains("headers")) return value;
+  return json_template({{"value", value}, {"headers", whole["headers"]}});
 }
 
 std::optional<std::string> with_reply_address(const std::string& input_template) {
@@ -296,8 +289,10 @@ std::vector<Sample> samples_in(const std::filesystem::path& file, std::string_vi
                          (json.contains("properties") && member_or_null(json, "type") == "object");
   if (json.is_array() && !json.empty()) json = JsonValue(json.front());
   if (is_schema) json = value_for_schema(json, json);
-  if (!json.is_object() || !add_placeholder(json)) return {};
-  return {{file, json_template(json)}};
+  if (!json.is_object()) return {};
+  const std::string original = json_template(json);
+  if (!add_placeholder(json)) return {};
+  return {{file, json_template(json), false, original}};
 }
 
 }  // namespace faultline::harness

@@ -17,6 +17,8 @@ struct Sample {
   std::string input_template;  // As for --input-template.
   /// The record has the header of Confluent's serializers, with the schema's id 1.
   bool needs_registry = false;
+  /// If this is set, it differs from the template only by the member that got a placeholder.
+  std::string original{};
 };
 
 /// A way to give the program input.
@@ -37,11 +39,12 @@ JsonValue value_for_schema(const JsonValue& root, const JsonValue& schema);
 const JsonValue& resolved(const JsonValue& root, const JsonValue& value);
 const JsonValue& member_or_null(const JsonValue& object, const std::string& name);
 
+/// This only says which member is varied first.
+bool names_an_id(const std::string& member);
 /// Returns false if the record has no placeholder, and no member that can take one.
 bool add_placeholder(JsonValue& record);
-/// For a program that identifies a record by another member than the one with the placeholder.
-/// Returns nothing if no further member looks like an id.
-std::optional<std::string> with_id_in_each_text(const std::string& input_template);
+/// Returns a template for `value` with the same headers, by which a program may choose its handler.
+std::string with_other_value(const std::string& input_template, const std::string& value);
 /// For a program that responds to the sender of a message. Returns nothing if it has headers.
 std::optional<std::string> with_reply_address(const std::string& input_template);
 /// In a template, {{number}} has no quotes. In a value it is a text.

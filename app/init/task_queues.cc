@@ -154,6 +154,16 @@ std::vector<InputCandidate> task_inputs(const Observation& seen, const Draft& dr
         RE2::FullMatch(queue, R"([\w-]+:[\w.-]+)"))
       add_celery_tasks(queue, worker, files, inputs);
   }
+
+  // Only the first server of a kind sets that variable.
+  for (InputCandidate& input : inputs) {
+    const std::string server = IoChannel(input.channel).prefix;
+    if (input.enqueue.find("REDIS_URL") == std::string::npos || server == "redis") continue;
+    std::string name = in_capitals(server);
+    std::ranges::replace(name, '-', '_');
+    input.enqueue.insert(
+        0, fmt::format("REDIS_URL=redis://:$FAULTLINE_{}_PASSWORD@{}:6379 ", name, server));
+  }
   return inputs;
 }
 

@@ -7,11 +7,11 @@
 #include <algorithm>
 #include <ranges>
 
-#include "app/init/complaints.h"
 #include "app/init/evidence.h"
 #include "app/init/inputs.h"
 #include "app/init/needs.h"
 #include "app/init/outputs.h"
+#include "app/init/record_tester.h"
 #include "app/init/sample_search.h"
 #include "app/records/text.h"
 #include "harness/campaign/project_files.h"
@@ -137,7 +137,12 @@ class ProgramWatcher {
       }
       if (is_system() && !best_) TRY(try_inputs(message_inputs(idle_, draft_, texts_)));
     }
-    if (best_) return best_->evidence.empty() ? Result<>() : look_for_dead_letters();
+    if (best_ && !best_->evidence.empty()) {
+      TRY(look_for_better_record());
+      TRY(look_for_first_input());
+      TRY(look_for_dead_letters());
+    }
+    if (best_) return {};
     if (draft_.checks.empty()) best_ = TRY(look_for_producer(idle_, stated_, runs_));
     return {};
   }
@@ -169,30 +174,18 @@ class ProgramWatcher {
     return {};
   }
 
+  RecordTester tester() {
+    const auto use = std::bind_front(&ProgramWatcher::use_input, this);
+    return {stated_, idle_, texts_, runs_, failures_, use};
+  }
+
   Result<> try_record(const InputCandidate& input, Sample sample) {
     bool is_guess = false;  // Unlike a correction, it has to lead further.
     for (int left = corrections_max; left > 0 && !is_done(); --left) {
       if (!tried_.insert(input.channel + input.enqueue + sample.input_template).second) break;
-      use_input(input, sample);
-      Result<Observation> seen = runs_.run(watched_records, "with input in " + input.channel);
-      if (!seen && seen.error() == Errc::cancelled) return seen.error();
-      // The input may be of no use to this run, as a task with other arguments is.
-      InputAttempt attempt{input, sample, seen ? *seen : Observation()};
-      if (!seen) attempt.seen.reactions = attempt.seen.last_words = {seen.error().detail};
-
-      std::vector<std::string> lines = attempt.seen.reactions;
-      lines.insert(lines.end(), attempt.seen.last_words.begin(), attempt.seen.last_words.end());
-      lines.push_back(attempt.seen.server_error);
-      for (const ObservedResponse& response : attempt.seen.responses) {
-        if (!response.is_success()) lines.push_back(response.body);
-      }
-      // What the program also says without input is not about the record.
-      for (const std::string& usual : idle_.last_words) std::erase(lines, usual);
-      std::optional<std::string> corrected = corrected_template(sample.input_template, lines);
-      attempt.has_complaint = corrected || !seen;
-      TRY(find_evidence(attempt, idle_, stated_, runs_));
-      if (!corrected && attempt.seen.keeps_one_input)
-        corrected = with_id_in_each_text(sample.input_template);
+      InputAttempt attempt = TRY(tester().attempt(input, sample));
+      if (!attempt.corrected) attempt = TRY(tester().with_best_id(std::move(attempt)));
+      std::optional<std::string> corrected = attempt.corrected;
       const bool may_reply = !corrected && attempt.evidence.empty() && may_reply_to(input);
 
       const bool improves_best = best_ && !is_guess && left < corrections_max &&
@@ -205,6 +198,7 @@ class ProgramWatcher {
       if (may_reply) corrected = with_reply_address(sample.input_template);
       if (!corrected) break;
       sample.input_template = *corrected;
+      sample.original.clear();
     }
     return {};
   }
@@ -251,21 +245,48 @@ class ProgramWatcher {
     draft_.add("setup", {sample.file, registration});
   }
 
-  /// An output that gets only the records which the program cannot use takes its dead letters.
+  // --- retries and dead letters ---
+
+  /// An output that takes damaged records has dead letters if a better record goes elsewhere.
+  Result<> look_for_better_record() {
+    for (const Sample& sample : samples_for(best_->input)) {
+      if (!best_->takes_anything || is_made_up(sample, stated_) ||
+          tried_.contains(best_->input.channel + sample.input_template))
+        continue;
+      InputAttempt other = TRY(tester().attempt(best_->input, sample));
+      const auto is_reached = [&](const std::string& one) { return other.seen.writes_to(one); };
+      if (!other.evidence.empty() && !other.takes_anything &&
+          std::ranges::none_of(best_->proven, is_reached))
+        best_ = TRY(tester().with_best_id(std::move(other)));
+    }
+    return {};
+  }
+
+  /// A channel for retries leads to the results too, but a test of it would skip the first attempt.
+  Result<> look_for_first_input() {
+    std::vector<InputCandidate> inputs = message_inputs(idle_, draft_, texts_);
+    if (!stated_.inputs.empty() || is_system() || !best_->takes_damage() || inputs.size() < 2)
+      return {};
+    inputs.resize(std::min(inputs.size(), inputs_tried_max));
+    use_input(best_->input, best_->sample);
+    const InputCandidate* source = TRY(failures_.source_of_retries(*best_, inputs));
+    if (source == nullptr) return {};
+
+    InputAttempt other = TRY(tester().attempt(*source, best_->sample));
+    if (!other.evidence.empty() && !other.seen.read_back.contains(best_->input.channel))
+      best_ = std::move(other);
+    return {};
+  }
+
   Result<> look_for_dead_letters() {
-    const Observation& usual = best_->seen;
-    if (best_->is_aggregate || !best_->input.enqueue.empty() || !usual.responses.empty() ||
+    if (best_->is_aggregate || !best_->input.enqueue.empty() || is_system() ||
         !draft_.checks.empty())
       return {};
     use_input(best_->input, best_->sample);
-    const Result<Observation> seen = runs_.run(
-        watched_records, "with records that it cannot use",
-        [](Draft& draft) { draft.texts["input_template"] = {R"({"unexpected": "{{id}}"})"}; });
-    if (!seen) return unless_interrupted(seen.error());
-    for (const std::string& output : seen->outputs) {
-      if (!usual.outputs.contains(output) && !usual.other_outputs.contains(output))
-        draft_.add("dead_letter",
-                   {output, "The program has written records here that it could not use."});
+    const std::vector<DraftLine> found = TRY(failures_.dead_letters(*best_));
+    for (const DraftLine& line : found) {
+      draft_.add("dead_letter", line);
+      other_inputs_.erase(line.value);
     }
     return {};
   }
@@ -289,6 +310,11 @@ class ProgramWatcher {
     const bool compares = best_ && !is_system() && draft_.checks.empty();
     add_outputs(best_ ? best_->seen : idle_, compares ? best_->proven : std::set<std::string>(),
                 draft_);
+    if (compares && best_->takes_anything && !best_->proven.empty() && stated_.samples.empty())
+      draft_.notes.push_back(
+          fmt::format("Damaged records reach '{}' too. If that is a place for records that fail, "
+                      "give --sample a record that the program accepts.",
+                      fmt::join(best_->proven, "' and '")));
     if (!compares || !best_->is_aggregate) return;
     draft_.texts["guarantee"] = {"last-value", "Later input replaces the values of this output."};
     draft_.lists["dead_letter"].clear();
@@ -335,8 +361,11 @@ class ProgramWatcher {
   bool drop_overwritten(const Observation& seen) {
     bool has_changed = false;
     for (DraftLine& line : draft_.lists["writes"]) {
-      if (!line.is_active || !seen.overwritten_outputs.contains(line.value)) continue;
-      line = {line.value, "It keeps only a part of the ids that are sent here.", false};
+      // Records only pass through an outbox, or a table of retries.
+      const bool is_emptied = !seen.record_counts.contains(line.value);
+      if (!line.is_active || !(is_emptied || seen.overwritten_outputs.contains(line.value)))
+        continue;
+      line = {line.value, "It does not keep all ids that are sent here.", false};
       has_changed = true;
     }
     return has_changed;
@@ -349,6 +378,7 @@ class ProgramWatcher {
       return {Lack::start, "The program does not start.", words_in(idle_)};
     if (best_) {
       const Observation& seen = best_->seen;
+      if (!best_->doubt.empty()) return {Lack::record, best_->doubt, words_in(seen)};
       const bool has_taken_it =
           best_->is_accepted() && (!stated_.samples.empty() || !seen.responses.empty());
       if (best_->is_accepted() && seen.has_checked && seen.responses.empty())
@@ -378,6 +408,7 @@ class ProgramWatcher {
   const std::vector<std::filesystem::path> files_ = repository_files();
   NeedSupplier needs_{draft_, files_};
   WatchedRuns runs_{runner_, needs_, draft_};
+  FailureExperiments failures_{runs_};
 
   Observation idle_;  // Of the last run without input.
   std::vector<ProjectText> texts_;

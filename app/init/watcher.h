@@ -1,4 +1,4 @@
-// Runs a program without faults until its draft is a test that can decide, or says what is missing.
+// Runs a program until its draft is a test that can decide, or says what is missing.
 //
 // The first runs supply what the program lacks (needs.h). Then each possible input gets records in
 // each form that the project suggests, and in those that the program's complaints ask for. A draft

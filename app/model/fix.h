@@ -30,6 +30,7 @@ enum class Mistake : std::uint8_t {
   transient_input,
   transient_output,
   starts_at_end,
+  deletes_unread,
   position_past_failure,
   delivery_limit,
   job_not_retried,

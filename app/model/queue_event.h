@@ -19,6 +19,21 @@ enum class QueueStyle : std::uint8_t {
   script,  // A script touches the key, and no request shows what it does.
 };
 
+/// Which messages of a queue a request deletes.
+struct Deletion {
+  enum class Scope : std::uint8_t {
+    all,
+    named,    // The one with the event's tag, or else with its body.
+    earlier,  // Those before the event's tag.
+    outside,  // All but the indices from `first` to `last`. A negative one counts from the end.
+    held,     // Those that await their ack.
+  };
+
+  Scope scope = Scope::all;
+  std::int64_t first = 0;
+  std::int64_t last = 0;
+};
+
 struct QueueEvent {
   enum class Kind : std::uint8_t {
     // `name` is a queue, a stream, a key or a subject. RabbitMQ's exchanges are "EXCHANGE/KEY".
@@ -28,7 +43,8 @@ struct QueueEvent {
     published,
     configured,  // `name` is a consumer of JetStream, or empty for the connection.
     bound,       // The queue `name` gets the messages for `subject`.
-    missed,  // The server lacks what the program has asked for. The statement `verb` creates it.
+    missed,   // The server lacks what the program has asked for. The statement `verb` creates it.
+    deleted,  // The server has deleted messages of `name`, or of any queue if that is empty.
     // `tag` names the message in later events. A delivery also has its body.
     delivered,  // The server keeps the message until it is acknowledged.
     taken,      // The server forgets the message as it sends it.
@@ -51,7 +67,7 @@ struct QueueEvent {
   /// The list to which Redis has moved the message, or the consumer that delivers it.
   std::string via{};
   QueueStyle style = QueueStyle::broker;
-  int database = 0;  // Of Redis.
+  int database = 0;  // Of Redis. In a deletion, -1 stands for all.
 
   bool is_for_replies = false;  // Of a subscription.
   bool is_transient = false;
@@ -67,6 +83,7 @@ struct QueueEvent {
   Duration heartbeat{};
   std::int64_t limit = 0;  // The prefetch of RabbitMQ, or MaxDeliver of JetStream.
   std::string subject{};   // The first subject of a stream of JetStream, or a consumer's filter.
+  Deletion deletion{};
 };
 
 }  // namespace faultline::harness

@@ -49,6 +49,7 @@ enum class Trait : std::uint8_t {
   overtaken,  // It also covers a later input whose output is written.
   on_timer,
   cumulative,  // Its request names a later message.
+  blind,       // It deletes an input that its process has not read.
   // Of a write.
   call,  // A request to a server of --with.
   printed,
@@ -69,6 +70,8 @@ enum class Trait : std::uint8_t {
   // Of the end of a process.
   finished,   // It has exited by itself, with status 0.
   cut_short,  // A fault has ended it.
+
+  count,  // The number of traits.
 };
 
 class Traits {
@@ -89,6 +92,7 @@ class Traits {
 
  private:
   std::uint64_t bits_ = 0;
+  static_assert(static_cast<std::size_t>(Trait::count) <= 8 * sizeof bits_);
 };
 
 /// Names a request in the log of a server, by its address.
@@ -107,10 +111,10 @@ struct Step {
     aborted,
     stored,     // The record was written to another place than its output.
     read_back,  // A query has returned the record.
-    marked,     // After such a query, the process has changed data without naming the record.
+    marked,     // A change without the record's id: after such a query, or of its message.
     ended,      // A process that had the record has ended.
     // The others are circumstances, which the two histories of a report leave out.
-    outage,        // A server that the record needs was out of reach.
+    outage,        // A fault or a failed request has concerned a server that the record needs.
     declared,      // The program has declared a transient home for the record.
     restarted,     // The server has started again.
     disconnected,  // The server has lost a reader's connection.

@@ -206,9 +206,42 @@ class ComposeReader {
     if (key == "volumes") service.mounts.clear();
     if (key == "profiles") service.profiles.clear();
     if (key == "depends_on") service.dependencies.clear();
+    if (key == "deploy" || key == "scale") service.replicas = 1;
+    service.ignored_keys.erase(key);
+  }
+
+  /// Reads the keys that say how Docker runs the service.
+  Result<> apply_runtime_key(const YamlNode& node, const ComposeSource& source,
+                             ComposeService& service) {
+    // These are carried over or reported elsewhere, or no program can notice them.
+    static const RE2 covered(
+        "image|build|hostname|container_name|working_dir|command|entrypoint|environment|env_file|"
+        "ports|expose|volumes|profiles|depends_on|links|secrets|configs|networks|extends|scale|"
+        "deploy|extra_hosts|labels|logging|platform|pull_policy|x-.*");
+    if (!RE2::FullMatch(node.key, covered)) service.ignored_keys.insert(node.key);
+    if (node.key == "network_mode") service.has_host_network = node.text == "host";
+
+    if (node.key == "scale" || (node.key == "deploy" && node["replicas"].exists())) {
+      const std::string count = TRY(text_of(node.key == "scale" ? node : node["replicas"], source));
+      service.replicas = integer_value<int>(count.empty() ? "1" : count).value_or(-1);
+      if (service.replicas < 0) return source.problem(node, "expected a number of replicas");
+    }
+    for (const YamlNode& item : yaml_items(node)) {
+      if (node.key == "deploy" && item.key != "replicas" && item.key != "mode")
+        service.ignored_keys.insert("deploy." + item.key);
+      if (node.key != "extra_hosts") continue;
+      const std::string entry = item.key.empty() ? item.text : item.key + ":" + item.text;
+      if (std::string name; RE2::FullMatch(entry, R"(([\w.-]+)[:=]host-gateway)", &name)) {
+        service.docker_hosts.insert(name);
+      } else {
+        service.ignored_keys.insert(node.key);
+      }
+    }
+    return {};
   }
 
   Result<> apply_key(const YamlNode& node, const ComposeSource& source, ComposeService& service) {
+    TRY(apply_runtime_key(node, source, service));
     const std::string& key = node.key;
     if (key == "image") service.image = TRY(text_of(node, source));
     if (key == "hostname" || key == "container_name")

@@ -45,6 +45,10 @@ struct ComposeService {
   std::set<std::string> profiles{};
   std::set<std::string> dependencies{};
   std::set<std::string> awaited_jobs{};  // The dependencies that must have completed.
+  int replicas = 1;
+  bool has_host_network = false;
+  std::set<std::string> docker_hosts{};  // The names that its `extra_hosts` give to Docker's host.
+  std::set<std::string> ignored_keys{};  // They may change how it behaves, and a test lacks them.
 
   /// All of its variables with their values, and the env file of each one that comes from there.
   Variables values{};

@@ -10,6 +10,7 @@
 #include "app/project/compose_roles.h"
 #include "app/project/compose_servers.h"
 #include "app/project/dockerfile.h"
+#include "app/project/file_watchers.h"
 #include "app/project/images.h"
 #include "app/project/repository.h"
 #include "app/records/text.h"
@@ -33,11 +34,15 @@ class ComposeDrafter {
     if (own_ != nullptr) {
       for (const std::string& file : own_->env_files) draft_.add("env_file", {file});
       draft_.environment = variables_.variables_of(*own_, ".");
+      draft_.count = instances_of(*own_);
+      note_ignored_keys(*own_);
     }
+    servers_.finish();
+    for (std::size_t index = 0; index < built_.size(); ++index)
+      publish_ports(*built_[index], draft_.services[index]);
     for (const ComposeService* job : jobs_) add_job(*job);
 
     variables_.add_dotenv_files();
-    servers_.add_buckets();
     add_notes();
   }
 
@@ -53,6 +58,10 @@ class ComposeDrafter {
     if (!has_profile(service, choices_) && !enabled_.contains(service.name))
       return inactive_.push_back(
           fmt::format("{} ({})", service.name, fmt::join(service.profiles, ", ")));
+
+    if (service.replicas == 0)
+      return draft_.notes.push_back(
+          fmt::format("{}: '{}' has 0 replicas, and is left out.", service.place, service.name));
 
     Image image = image_of(service);
     const std::string script = service.entrypoint + service.command;
@@ -88,6 +97,7 @@ class ComposeDrafter {
       brokers_.push_back(service.name);
     } else if (image.role == Image::Role::server) {
       servers_.add_server(service, image);
+      note_ignored_keys(service);
     } else if (image.role == Image::Role::monitoring) {
       monitoring_.push_back(service.name);
     } else if (!service.dockerfile.empty()) {
@@ -97,9 +107,70 @@ class ComposeDrafter {
     }
   }
 
+  void note_ignored_keys(const ComposeService& service) {
+    for (const std::string& key : service.ignored_keys) ignored_[key].push_back(service.name);
+  }
+
+  int instances_of(const ComposeService& service) {
+    constexpr int instances_max = 16;  // The limit of the key `count`.
+    const int count = std::clamp(service.replicas, 1, instances_max);
+    if (service.replicas > 1)
+      draft_.notes.push_back(fmt::format("{}: '{}' has {} replicas, and gets {} instances.",
+                                         service.place, service.name, service.replicas, count));
+    return count;
+  }
+
+  /// Lets the others reach a service through Docker's host. An address cannot change the port of a
+  /// service, so a variable with such an address gets the service's own.
+  void publish_ports(const ComposeService& service, DraftService& added) {
+    for (const std::string& host : docker_hosts_in(project_)) {
+      for (const auto& [published, target] : service.ports) {
+        const std::string address = fmt::format("{}:{}", host, published);
+        if (published == target) added.addresses.push_back(address);
+        if (published == target || published == 0 || !added.name.is_active) continue;
+
+        const std::string own = fmt::format("{}:{}", added.name.value, target);
+        for (DraftService& caller : draft_.services) {
+          for (auto& [name, line] : caller.environment)
+            RE2::GlobalReplace(&line.value, RE2::QuoteMeta(address) + R"(\b)", own);
+        }
+        draft_.notes.push_back(fmt::format(
+            "{}: {} replaces {} in each `environment`. Change any other setting that has it.",
+            service.place, own, address));
+      }
+    }
+  }
+
+  /// Returns whether the command had a watcher. It is empty then if no other one is known.
+  bool drop_file_watcher(ComposeService service, BuiltCommand& built) {
+    const auto unwatched = [](const BuiltCommand& one) {
+      return without_file_watcher(one.words,
+                                  read_if_there(one.directory / "package.json").value_or(""));
+    };
+    const std::optional<std::vector<std::string>> words = unwatched(built);
+    if (!words) return false;
+    built.words = *words;
+
+    // The last stage of the usual Dockerfile is normally the one for production.
+    service.stage = service.command = service.entrypoint = "";
+    for (const std::filesystem::path& file :
+         {service.dockerfile, service.dockerfile.parent_path() / "Dockerfile"}) {
+      BuiltCommand other = built_command(service, read_if_there(file).value_or(""));
+      if (built.words.empty() && !other.words.empty() && !unwatched(other))
+        built = std::move(other);
+    }
+    if (!built.words.empty() && draft_.command.empty())
+      draft_.notes.push_back(fmt::format(
+          "{}: '{}' starts with a file watcher, which would hide its crashes. The test runs `{}`.",
+          service.place, service.name, fmt::join(built.words, " ")));
+    return true;
+  }
+
   /// A command on the command line asks for a test of that one program.
   void add_built(const ComposeService& service) {
     BuiltCommand built = built_command(service, read_if_there(service.dockerfile).value_or(""));
+    const bool had_watcher = drop_file_watcher(service, built);
+    built_.push_back(&service);
     DraftService& added = draft_.services.emplace_back(
         DraftService{{in_lower_case(service.name), "From " + service.dockerfile.string() + ".",
                       draft_.command.empty()},
@@ -107,6 +178,8 @@ class ComposeDrafter {
     RE2::GlobalReplace(&added.name.value, "[^a-z0-9]", "-");
     if (built.directory != ".") added.directory = built.directory;
     std::ranges::remove_copy(service.hosts, std::back_inserter(added.hosts), added.name.value);
+    added.count = instances_of(service);
+    if (added.name.is_active) note_ignored_keys(service);
     added.env_files = service.env_files;
     added.environment = variables_.variables_of(service, built.directory);
     variables_.add_references(built, added.environment);
@@ -119,6 +192,10 @@ class ComposeDrafter {
     if (!added.command.empty())
       added.command.front() = tool_of_project(added.command.front(), built.directory, draft_);
     std::string obstacle = "Its Dockerfile has no command, so fill one in.";
+    if (had_watcher)
+      obstacle =
+          "Its command is a file watcher, which would hide its crashes. Give it the program "
+          "itself, in this test or in a further --compose file.";
     if (!added.command.empty()) {
       if (sim::process::find_executable({added.command, {}, built.directory})) return;
       obstacle = fmt::format("There is no {}, so build or install it. Its Dockerfile runs: {}",
@@ -132,7 +209,7 @@ class ComposeDrafter {
   }
 
   void add_job(const ComposeService& job) {
-    const std::vector<DraftLine> steps = steps_of_job(job, draft_);
+    const std::vector<DraftLine> steps = steps_of_job(job, servers_.database_of(job), draft_);
     for (const DraftLine& step : steps) draft_.add("setup", step);
     draft_.notes.push_back(fmt::format("{}: '{}' prepares a server{}", job.place, job.name,
                                        steps.empty()
@@ -165,7 +242,14 @@ class ComposeDrafter {
     }
     if (!brokers_.empty())
       origin += fmt::format(" Faultline's brokers replace {}.", fmt::join(brokers_, ", "));
+    if (brokers_.size() > 1) origin += " They form one cluster, with our own settings.";
     notes.insert(notes.begin(), origin);
+
+    std::vector<std::string> keys;
+    for (const auto& [key, names] : ignored_)
+      keys.push_back(fmt::format("`{}` ({})", key, fmt::join(names, ", ")));
+    if (!keys.empty())
+      notes.push_back(fmt::format("Keys that the test ignores: {}.", fmt::join(keys, ", ")));
 
     if (!brokers_.empty() && draft_.command.empty()) draft_.add("with", {"kafka"});
     if (!draft_.services.empty() && !draft_.command.empty())
@@ -192,11 +276,13 @@ class ComposeDrafter {
   const ComposeService* const own_;  // The tested service, if there is one.
   Draft& draft_;
   VariableDrafter variables_{project_, own_, draft_};
-  ServerDrafter servers_{choices_, variables_, draft_};
+  ServerDrafter servers_{project_, choices_, variables_, draft_};
 
   std::set<std::string> enabled_;  // The application and all that it depends on.
   std::vector<const ComposeService*> jobs_;
+  std::vector<const ComposeService*> built_;  // One for each service of the draft.
   // The services, for the notes.
+  std::map<std::string, std::vector<std::string>> ignored_;  // By the key that they have.
   std::vector<std::string> brokers_;
   std::vector<std::string> unknown_;
   std::vector<std::string> monitoring_;

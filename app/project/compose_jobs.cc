@@ -41,7 +41,8 @@ bool is_migration_job(const ComposeService& service, const ComposeProject& proje
          (image.role == Image::Role::unknown || !service.dependencies.empty());
 }
 
-std::vector<DraftLine> steps_of_job(const ComposeService& job, const Draft& draft) {
+std::vector<DraftLine> steps_of_job(const ComposeService& job, const std::string& database,
+                                    const Draft& draft) {
   std::vector<DraftLine> steps;
   BuiltCommand built = command_of_job(job);
   if (job.dockerfile.empty() || built.words.empty()) {
@@ -49,7 +50,8 @@ std::vector<DraftLine> steps_of_job(const ComposeService& job, const Draft& draf
         draft.active("with"), [](const std::string& one) { return one.starts_with("mariadb:"); });
     for (const auto& [target, source] : job.mounts) {
       for (const std::filesystem::path& file : sql_files_at(source))
-        steps.push_back({step_for_sql(has_mariadb ? "mariadb" : "", file)});
+        steps.push_back(
+            {step_for_sql(database.empty() && has_mariadb ? "mariadb" : database, file)});
     }
     return steps;
   }

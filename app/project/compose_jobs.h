@@ -10,7 +10,9 @@ namespace faultline::harness {
 bool is_migration_job(const ComposeService& service, const ComposeProject& project);
 
 /// Returns nothing if the job is neither built from the project nor has its SQL mounted.
-std::vector<DraftLine> steps_of_job(const ComposeService& job, const Draft& draft);
+/// `database` is the server for that SQL, or empty if it is not known.
+std::vector<DraftLine> steps_of_job(const ComposeService& job, const std::string& database,
+                                    const Draft& draft);
 
 /// Returns the command of the tool whose configuration is among the files, if it is installed.
 std::vector<std::string> steps_of_migration_tool(const std::vector<std::filesystem::path>& files,

@@ -38,6 +38,12 @@ int port_of(const ComposeService& service, const Image& image, int usual) {
       RE2::PartialMatch(service.command,
                         R"((?:^| )(?:--port|-p|--address)[ =]+["']?[\w.]*?:?(\d+)\b)", &stated))
     return stated;
+  for (const char* name : {"PGPORT", "MYSQL_TCP_PORT", "REDIS_PORT_NUMBER", "RABBITMQ_NODE_PORT",
+                           "ZOOKEEPER_CLIENT_PORT"}) {
+    // An env file may be shared with servers of other kinds.
+    if (service.values.contains(name) && !service.origins.contains(name))
+      return integer_value<int>(service.values.at(name)).value_or(usual);
+  }
   if (image.scheme == "http") usual = 8080;
   const bool is_exposed = std::ranges::count(service.ports, usual, &ComposePort::target) > 0;
   const bool is_clear = service.ports.size() == 1 && image.name != "redpanda" &&
@@ -72,6 +78,19 @@ void ServerDrafter::add_broker(const ComposeService& service, const Image& image
       addresses.insert({parsed->host == "127.0.0.1" ? "localhost" : parsed->host, parsed->port});
   }
   for (const std::string& host : service.hosts) addresses.insert({host, 9092});
+  for (const std::string& host : docker_hosts_) {
+    for (const ComposePort& port : service.ports) {
+      if (port.published != 0) addresses.insert({host, static_cast<std::uint16_t>(port.published)});
+    }
+  }
+  // A client may bootstrap from a name or a listener that is not advertised.
+  for (const ComposeService& client : project_.services) {
+    if (client.dockerfile.empty()) continue;
+    for (const std::string& address : all_matches(settings_text_of(client), R"(([\w.-]+:\d+))")) {
+      const Result<Endpoint> parsed = parse_endpoint(address);
+      if (parsed && service.hosts.contains(parsed->host)) addresses.insert(*parsed);
+    }
+  }
   const std::vector<Endpoint> usual = cluster().usual_addresses();
   for (const Endpoint& address : addresses) {
     if (std::ranges::count(usual, address) == 0 && !is_of_other_service(address.port))
@@ -109,19 +128,93 @@ std::string ServerDrafter::url_of(const ComposeService& service, const std::stri
 }
 
 void ServerDrafter::add_server(const ComposeService& service, const Image& image) {
+  servers_.push_back({&service, image});
+}
+
+void ServerDrafter::name_servers(const std::string& scheme) {
+  std::vector<Server*> all;
+  std::vector<const ComposeService*> services;
+  for (Server& server : servers_) {
+    if (server.image.scheme != scheme) continue;
+    all.push_back(&server);
+    services.push_back(server.service);
+    server.name = in_lower_case(server.service->name);
+    RE2::GlobalReplace(&server.name, "[^a-z0-9]", "-");
+  }
+  ENSURE(!all.empty());
+  if (scheme == "http") return;
+
+  // Registries keep their schemas in the brokers, of which a test has one cluster.
+  const std::vector<std::size_t> leaders = scheme == "schema-registry"
+                                               ? std::vector<std::size_t>(all.size())
+                                               : cluster_leaders(services, read_if_there);
+  // One server has the name of its kind. That is also a host name, so a service with it keeps it.
+  const auto namesake = std::ranges::find(all, scheme, &Server::name);
+  all[namesake == all.end() ? leaders.front() : leaders.begin()[namesake - all.begin()]]->name =
+      scheme;
+  for (std::size_t index = 0; index < all.size(); ++index) {
+    Server& server = *all[index];
+    const Server& leader = *all[leaders[index]];
+    server.has_siblings = all.size() > 1;
+    server.is_leader = &server == &leader;
+    if (server.is_leader) continue;
+    server.name = leader.name;
+    draft_.notes.push_back(fmt::format(
+        "{}: '{}' is in a cluster with '{}'. The test has one plain server at both addresses.",
+        server.service->place, server.service->name, leader.service->name));
+  }
+}
+
+std::set<std::string> ServerDrafter::further_addresses(const Server& server, int port) const {
+  const ComposeService& service = *server.service;
+  std::set<std::string> addresses;
+  for (const std::string& host : service.hosts) {
+    if (host != service.name) addresses.insert(fmt::format("{}:{}", host, port));
+  }
+
+  std::vector<ComposePort> ports = service.ports;
+  if (service.has_host_network) ports.push_back({port, port});
+  for (const ComposePort& one : ports) {
+    const bool is_its_port =
+        one.target == port || (server.image.name == "redpanda" && one.target == 18081);
+    if (!is_its_port || one.published == 0) continue;
+    addresses.insert(fmt::format("localhost:{}", one.published));
+    for (const std::string& host : docker_hosts_)
+      addresses.insert(fmt::format("{}:{}", host, one.published));
+  }
+  return addresses;
+}
+
+void ServerDrafter::note_settings(const Server& server) {
+  const ComposeService& service = *server.service;
+  const ComposeFacts& login = kind_named(server.image.scheme)->compose;
+  std::vector<std::string> ignored;
+  if (!service.dockerfile.empty()) ignored.emplace_back("its Dockerfile");
+  if (!service.command.empty() || !service.entrypoint.empty()) ignored.emplace_back("its command");
+  if (service.replicas > 1) ignored.emplace_back("its replicas");
+  const std::string of_login = fmt::format("{},{},{}", login.user, login.password, login.database);
+  for (const ComposeVariable& variable : service.environment) {
+    if (std::ranges::count(list_items(of_login), variable.name) == 0 &&
+        !variable.name.ends_with("PASSWORD"))
+      ignored.push_back(variable.name);
+  }
+  if (!ignored.empty())
+    draft_.notes.push_back(
+        fmt::format("{}: '{}' keeps its port and its login, but has our settings in place of: {}.",
+                    service.place, service.name, fmt::join(ignored, ", ")));
+}
+
+void ServerDrafter::write_server(const Server& server) {
+  const ComposeService& service = *server.service;
+  const Image& image = server.image;
+  const std::string& name = server.name;
   const Program preset = *preset_for(image.scheme == "http" ? "http://mock" : image.scheme);
   const int port = port_of(service, image, static_cast<int>(preset.ready.port));
-  // A second database is a server of its own. The members of a cluster share one.
-  const bool is_first = schemes_.insert(image.scheme).second;
-  const bool is_separate = !is_first && !preset.script.empty();
-  std::string name =
-      is_separate || image.scheme == "http" ? in_lower_case(service.name) : preset.name;
-  RE2::GlobalReplace(&name, "[^a-z0-9]", "-");
   const std::string prefix = name == preset.name ? "" : name + "=";
 
   const Result<std::string> installed = path_with(preset.package);
   DraftLine line{
-      prefix + (is_first || is_separate
+      prefix + (server.is_leader
                     ? url_of(service, image.scheme, fmt::format("{}:{}", service.name, port))
                     : fmt::format("{}://{}:{}", image.scheme, service.name, port)),
       "", installed.has_value()};
@@ -138,21 +231,13 @@ void ServerDrafter::add_server(const ComposeService& service, const Image& image
   if (!line.comment.empty()) draft_.notes.push_back(service.place + ": " + line.comment);
   draft_.add("with", {line.value, installed ? "" : line.comment, line.is_active});
 
-  std::set<std::string> addresses;
-  for (const std::string& host : service.hosts) {
-    if (host != service.name) addresses.insert(fmt::format("{}:{}", host, port));
-  }
-  for (const ComposePort& one : service.ports) {
-    const bool is_its_port =
-        one.target == port || (image.name == "redpanda" && one.target == 18081);
-    if (is_its_port && one.published != 0)
-      addresses.insert(fmt::format("localhost:{}", one.published));
-  }
-  for (const std::string& address : addresses) {
-    if (is_separate || std::ranges::count(preset.addresses, address) == 0)
+  for (const std::string& address : further_addresses(server, port)) {
+    if (server.has_siblings || std::ranges::count(preset.addresses, address) == 0)
       draft_.add("with",
                  {fmt::format("{}{}://{}", prefix, image.scheme, address), "", line.is_active});
   }
+  if (!server.is_leader) return;
+  note_settings(server);
   add_initial_files(service, name, line.is_active && !preset.script.empty());
 }
 
@@ -208,7 +293,30 @@ bool ServerDrafter::add_steps_in(const ComposeService& service, const std::strin
   return !topics.empty() || !buckets.empty();
 }
 
-void ServerDrafter::add_buckets() {
+std::string ServerDrafter::database_of(const ComposeService& job) const {
+  std::string awaited;
+  for (const Server& server : servers_) {
+    if (errors_of(*kind_named(server.image.scheme), request_kinds::sql_write) == nullptr) continue;
+    if (job.dependencies.contains(server.service->name) && awaited.empty()) awaited = server.name;
+    for (const std::string& host : server.service->hosts) {
+      if (RE2::PartialMatch(settings_text_of(job),
+                            R"((//|@|\(|-h ?|host=))" + RE2::QuoteMeta(host) + R"((:\d+)?[/) ])"))
+        return server.name;
+    }
+  }
+  return awaited;
+}
+
+void ServerDrafter::finish() {
+  for (const Server& server : servers_) {
+    if (server.name.empty()) name_servers(server.image.scheme);
+  }
+  // The first URL of a server has its login, and the first server of a kind sets the variables.
+  std::multimap<std::pair<bool, bool>, const Server*> in_order;
+  for (const Server& server : servers_)
+    in_order.emplace(std::pair(!server.is_leader, server.name != server.image.scheme), &server);
+  for (const auto& [rank, server] : in_order) write_server(*server);
+
   const std::vector<std::string> servers = draft_.active("with");
   const bool has_s3 =
       std::ranges::any_of(servers, [](const std::string& one) { return one.starts_with("s3:"); });

@@ -77,6 +77,8 @@ std::string service_table(const std::string& test, const DraftService& service) 
   };
   add("command", draft_array(service.command));
   if (!service.directory.empty()) add("directory", draft_value(service.directory));
+  if (service.count != 1) add("count", std::to_string(service.count));
+  if (!service.addresses.empty()) add("addresses", draft_array(service.addresses));
   if (!service.hosts.empty()) add("hosts", draft_array(service.hosts));
   if (!service.env_files.empty()) add("env_file", draft_array(service.env_files));
   for (const auto& [name, line] : service.environment)
@@ -111,6 +113,7 @@ std::string draft_text(const Draft& draft) {
   const std::string test = "test." + quote_key(draft.name);
   text += "\n[" + test + "]\n";
   if (!draft.command.empty()) text += "command = " + draft_array(draft.command) + "\n";
+  if (draft.count != 1) text += fmt::format("count = {}\n", draft.count);
 
   const std::vector<std::vector<std::string>> paragraphs{
       {"reads", "input_template", "enqueue", "writes", "dead_letter", "guarantee", "settle"},

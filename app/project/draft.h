@@ -23,6 +23,8 @@ struct DraftService {
   std::vector<std::string> hosts{};
   std::vector<std::string> env_files{};
   DraftVariables environment{};
+  int count = 1;
+  std::vector<std::string> addresses{};
 };
 
 struct Draft {
@@ -35,6 +37,7 @@ struct Draft {
   DraftVariables environment{};
   std::vector<DraftService> services{};
   DraftVariables checks{};
+  int count = 1;  // The instances of `command`.
 
   /// Returns whether the value is new in that list, where an inactive one counts too.
   bool add(const std::string& key, DraftLine line);

@@ -6,6 +6,7 @@
 #include "app/protocols/call_faults.h"
 #include "app/protocols/server_link.h"
 #include "app/protocols/sql.h"
+#include "app/protocols/traffic_counter.h"
 #include "app/protocols/wire_protocol.h"
 #include "app/protocols/write_detector.h"
 #include "app/trace/statement.h"
@@ -24,7 +25,9 @@ class ServerConnection final : public InterceptedStream {
         server_starts_(server.node.starts()),
         watcher_(std::move(watcher)),
         protocol_(server.kind.make_wire(/*has_queues=*/watcher_ != nullptr)),
-        link_(interceptor, server, this->inner()) {}
+        link_(interceptor, server, this->inner()) {
+    if (seen_.traffic.is_counted) protocol_->traffic = &traffic_;
+  }
 
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time) override {
     std::string bytes;
@@ -33,6 +36,7 @@ class ServerConnection final : public InterceptedStream {
     const std::size_t taken = bytes.size();
     const bool is_first_write = bytes_sent_ == 0;
     note_libraries(bytes);
+    traffic_.set_time(now());
     const std::string question = seen_.detects_writes && awaited_.empty() && !detector_.is_waiting()
                                      ? protocol_->row_count_request(bytes)
                                      : "";
@@ -131,6 +135,7 @@ class ServerConnection final : public InterceptedStream {
     std::vector<CallFaults::Item> items{};
     bool names_transaction = false;
     bool is_one_way = false;
+    std::vector<CountedRequest> counted{};
   };
 
   /// A response, and the call that it answers or that it is.
@@ -291,6 +296,9 @@ class ServerConnection final : public InterceptedStream {
     awaited.key = request.key;
     awaited.blocks = request.blocks;
     awaited.since = now();
+    if (seen_.traffic.is_counted && !protocol_->counts_requests())
+      awaited.counted = counted_parts_of(request, server_.kind);
+    if (request.is_one_way) traffic_.add_response(awaited.counted, {.has_changed_data = true});
     if (ServerCall* call = awaited.call) {
       if (!request.transaction.empty()) join_transaction(awaited, request.transaction);
       for (const auto& [text, target] : request.items)
@@ -389,6 +397,7 @@ class ServerConnection final : public InterceptedStream {
                         std::back_inserter(call->returned));
     }
 
+    traffic_.set_time(now());
     // The server has sent all of them, even if a fault hits at the first one.
     const std::vector<WireResponse> responses =
         protocol_->read_responses(as_text(buffer.first(*count)));
@@ -431,6 +440,7 @@ class ServerConnection final : public InterceptedStream {
     ServerCall* call = arrival.awaited ? arrival.awaited->call : nullptr;
     if (response.is_error) note_error(response, call);
     if (!arrival.awaited) return {};
+    traffic_.add_response(arrival.awaited->counted, response);
 
     const bool is_empty_poll = call != nullptr && call->kind == &request_kinds::delivery &&
                                response.events.empty() && !response.is_error;
@@ -553,6 +563,8 @@ class ServerConnection final : public InterceptedStream {
   // These members change, and exist only in memory.
   ServerLink link_;
   CallFaults faults_{interceptor()};
+  TrafficCounter traffic_{seen_.traffic, static_cast<const Program&>(server_.node.program()).name,
+                          seen_, seen_.identity.input_ids()};
   std::deque<Awaited> awaited_;
   WriteDetector detector_{*protocol_, seen_.writing_queries};
   Time last_empty_poll_{};

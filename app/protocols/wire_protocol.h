@@ -18,6 +18,8 @@
 
 namespace faultline::harness {
 
+class TrafficCounter;
+
 /// A reader gives up on a connection if an unfinished message exceeds this size.
 inline constexpr std::size_t wire_message_bytes_max = 16 << 20;
 
@@ -49,6 +51,7 @@ struct WireRequest {
   bool ends_group = false;
   std::vector<Item> items{};  // The parts of a bulk request that can fail one by one.
   std::string shape{};        // See shape_of(). If empty, it follows from `text`.
+  std::string prepared{};     // The SQL statement that it prepares.
 };
 
 struct WireResponse {
@@ -110,6 +113,11 @@ class WireProtocol {
 
   /// Names what the client speaks, such as "TLS", if that is known to be another protocol.
   virtual std::string foreign_protocol() const { return {}; }
+
+  /// Returns whether the reader also counts the writes and the queries, and not its connection.
+  virtual bool counts_requests() const { return false; }
+  /// If this is set, the reader tells it of each subscription and each message that arrives.
+  TrafficCounter* traffic = nullptr;
 };
 
 /// This suits ServerKind::make_wire.

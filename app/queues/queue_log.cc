@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/queues/deletions.h"
 #include "base/text.h"
 
 namespace faultline::harness {
@@ -137,6 +138,7 @@ void QueueLog::deliver(TrackedMessage& message, std::size_t index, QueueMove mov
   cancellation.reset();
   message.is_confirmed = true;
   message.is_gone = false;
+  message.deletion.reset();
   add_move(message, move);
   if (!first_delivery) first_delivery = move.at;
   if (event.kind == Kind::delivered) {
@@ -196,6 +198,9 @@ std::vector<const TrackedMessage*> QueueLog::take(const QueueEvent& event,
       }
       affected.push_back(&message);
     }
+  } else if (event.kind == Kind::deleted) {
+    for (const std::size_t index : messages_deleted_by(event, *this))
+      messages[index].deletion = move;
   } else if (event.kind >= Kind::acknowledged) {
     for (const std::size_t index : holders_of(move)) {
       release(messages[index], move);

@@ -43,6 +43,7 @@ struct TrackedMessage {
   std::map<std::string, QueueMove> holds{};  // The deliveries that are not acknowledged, by tag.
   bool is_gone = false;
   std::vector<QueueMove> moves{};
+  std::optional<QueueMove> deletion{};  // See deletions.h. A later delivery disproves it.
 };
 
 class QueueLog final : public ServerLog {

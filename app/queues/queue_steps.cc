@@ -88,6 +88,7 @@ Step meaning_of(const QueueLog& log, const TrackedMessage& message, const QueueE
     case acknowledged:
       return step(Action::committed, "acknowledged", how,
                   Traits().add(Trait::cumulative, event.is_cumulative));
+    case deleted: return step(Action::committed, "deleted", how);
     case rejected: return step(Action::committed, "dropped", how);
     case requeued: return step(Action::returned, "sent", " back" + how, {Trait::requeued});
     case released:
@@ -126,6 +127,53 @@ Step step_of(const QueueLog& log, const AppTrace& trace, const TrackedMessage& m
   step.outcome = Step::Outcome::unknown;
   step.text += move.is_delivery() ? ", but did not get to see it" : ", without a response";
   return step;
+}
+
+/// Adds a deletion as the commit of the input, unless the server had already let go of it.
+void add_deletion(Step deletion, Steps& steps) {
+  const auto is_same_request = [&](const Step& one) {
+    return one.request != nullptr && one.request == deletion.request;
+  };
+  std::erase_if(
+      steps, [&](const Step& one) { return is_same_request(one) && one.action == Action::marked; });
+
+  bool was_read = false;
+  bool was_let_go = false;
+  for (const Step& step : steps) {
+    if (step.action == Action::committed && is_same_request(step)) return;
+    if (step.at > deletion.at) continue;
+    if (step.action == Action::received || step.action == Action::read_back)
+      was_read = was_read || step.start == deletion.start;
+    if (step.action == Action::received) was_let_go = step.traits.has(Trait::forgotten);
+    if (step.action == Action::committed || step.action == Action::dropped) was_let_go = true;
+  }
+  if (was_let_go) deletion.action = Action::marked;
+  deletion.traits.add(Trait::blind, !was_read);
+  steps.push_back(std::move(deletion));
+}
+
+/// Adds the other writes that have the server's own id of the message, such as a script or a stored
+/// position. The wire does not show what they mean.
+void add_mentions(const QueueLog& log, const TrackedMessage& message, const WireTrace& wire,
+                  Steps& steps) {
+  if (!log.rules.is_polled || message.tag.empty()) return;
+  const std::string id = message.tag.substr(message.tag.rfind(' '));
+  for (const ServerCall& call : wire.calls) {
+    if (!call.is_write() || !call.has_taken_effect || call.server != log.server ||
+        (call.text + " ").find(id + " ") == std::string::npos ||
+        std::ranges::count(steps, RequestId{&call}, &Step::request) > 0)
+      continue;
+    steps.push_back({.action = Action::marked,
+                     .at = call.sent,
+                     .start = call.start,
+                     .text = call.text,
+                     .phrase = "sent " + quoted_bytes(call.text),
+                     .traits = {Trait::queued, Trait::of_input},
+                     .responded = call.responded,
+                     .request = &call,
+                     .kind = &log.kind,
+                     .server = log.server});
+  }
 }
 
 /// Returns a queue that only the last process reads, if it does not read that of an earlier one.
@@ -193,6 +241,8 @@ void QueueLog::add_steps(const AppTrace& trace, const FollowedRecord&, const Fed
     return;
   const TrackedMessage& message = messages.at(static_cast<std::size_t>(source->receipt.position));
   for (const QueueMove& move : message.moves) steps.push_back(step_of(*this, trace, message, move));
+  if (message.deletion) add_deletion(step_of(*this, trace, message, *message.deletion), steps);
+  add_mentions(*this, message, trace, steps);
   add_circumstances(*this, message.name, source->written, {Trait::of_input}, steps);
 }
 
@@ -286,7 +336,10 @@ void QueueLog::add_use(const AppTrace& trace, ChannelUse& use) const {
       return call.kind == &request_kinds::publish && call.server == server &&
              !call.inputs.empty() && call.text.find(name) != std::string::npos;
     };
-    if (use.inputs.contains(prefix + name)) continue;
+    if (use.inputs.contains(prefix + name)) {
+      if (std::ranges::any_of(trace.calls, has_id)) use.read_back.insert(prefix + name);
+      continue;
+    }
     const bool has_id_in_subject =
         !rules.wildcard.empty() && !trace.identity.input_ids().distinct_in(name).empty();
     (std::ranges::any_of(trace.calls, has_id) ? use.outputs : use.other_outputs)

@@ -52,6 +52,7 @@ Application::Application(ApplicationContext& context,
               }),
       progress_(trace_, expectation) {
   trace_.system = context.system;
+  trace_.traffic.is_counted = expectation.is_baseline();
   // A fault may wait for a request that only the later input causes, such as one large batch.
   trace_.timing = expectation.timing;
   trace_.timing.waits_for_faults = program_.input_waits.value_or(std::ranges::none_of(

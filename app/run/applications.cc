@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "app/check/participation.h"
 #include "app/check/time_skip.h"
 #include "app/model/applications.h"
 
@@ -273,6 +274,7 @@ void Applications::on_tick() {
   skip_time(can_serve);
   if (coalescer_) coalesce_timers(faults.size());
   if (setting_.dumper != nullptr) dump_threads(*setting_.dumper);
+  if (setting_.ends_at_fatal_defect && !failure() && !fatal_defects_in(traces()).empty()) cancel();
 
   // Such time does not count against the program, so without this limit the run would not end.
   const Time previous = std::exchange(last_tick_, run_.world.now());

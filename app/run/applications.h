@@ -28,6 +28,7 @@ struct RunSetting {
   OnStatus on_status{};
   /// Receives each line that an application prints, and its trace so far.
   std::function<void(const AppTrace& trace, std::string_view line)> on_line{};
+  bool ends_at_fatal_defect = false;  // See check/participation.h.
 };
 
 /// Why a run has no traces.

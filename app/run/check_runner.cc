@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/check/failed_assertion.h"
 #include "app/model/applications.h"
 #include "app/run/command_network.h"
 #include "base/text.h"
@@ -33,9 +34,17 @@ void read_result(CommandOutput output, const Check& check, CheckResult& result) 
 
   const bool has_run =
       output.failure.empty() || (check.query.is_command() && status == 1 && !output.lines.empty() &&
-                                 !output.has_error_output);
+                                 output.error_lines.empty());
   result.violations = has_run ? output.lines : std::vector<std::string>();
   result.failure = has_run ? "" : output.failure;
+  if (output.failure.empty() || !output.exit) return;
+
+  // A test runner prints its report on stdout.
+  std::optional<std::string> assertion = failed_assertion_in(output.error_lines);
+  if (!assertion) assertion = failed_assertion_in(output.lines);
+  if (!assertion) return;
+  result.violations = {*assertion};
+  result.failure.clear();
 }
 
 }  // namespace
@@ -56,8 +65,8 @@ bool CheckRunner::allows_skip() const {
   if (!is_waiting()) return !trace_.has_checks || trace_.input_ended;
   // The first baseline does not know yet which work is only a heartbeat.
   const Time now = setting_.now();
-  return !is_running_ && (now - last_work(trace_, setting_.limits) >= work_before_skip ||
-                          now - *trace_.input_ended >= setting_.limits.recovery);
+  return is_last_step(step_) && (now - last_work(trace_, setting_.limits) >= work_before_skip ||
+                                 now - *trace_.input_ended >= setting_.limits.recovery);
 }
 
 Time CheckRunner::last_start() const {
@@ -141,6 +150,15 @@ bool CheckRunner::can_run(const Check& check) const {
   return !needs_.contains(check.name) || std::ranges::all_of(needs_.at(check.name), is_up);
 }
 
+FaultExposure CheckRunner::exposure_of(const Check& check, std::uint64_t faults_before) const {
+  if (faults_before != context_.run.faults_begun() || !can_run(check))
+    return FaultExposure::current;
+  const auto is_service = [this](const std::string& node) { return reaches_service(node); };
+  const bool calls_service =
+      needs_.contains(check.name) && std::ranges::any_of(needs_.at(check.name), is_service);
+  return faults_before > 0 && calls_service ? FaultExposure::earlier : FaultExposure::none;
+}
+
 Result<> CheckRunner::run_check(Env& env, const Check& check, bool is_sample) {
   CheckResult& result = trace_.checks[check.name];
   if ((is_sample && !can_run(check)) || (check.after_clients && trace_.clients_stopped > 0)) {
@@ -150,26 +168,18 @@ Result<> CheckRunner::run_check(Env& env, const Check& check, bool is_sample) {
 
   const std::uint64_t faults = context_.run.faults_begun();
   CheckResult found = result;
-  is_running_ = context_.interception.is_frozen = true;
-  read_result(TRY(execute(env, check)), check, found);
-  // A request that was on its way may have landed between two queries, and a service that stands
-  // still may hold a lock.
-  bool was_locked = false;
-  if (check.always && !found.holds() && context_.interception.is_frozen) {
-    was_locked = !found.failure.empty();
-    if (was_locked) thaw();
+  context_.interception.is_frozen = true;
+  for (step_ = CheckStep::first; !is_last_step(step_);) {
+    if (step_ == CheckStep::unlocking) thaw();
     read_result(TRY(execute(env, check)), check, found);
-    was_locked = was_locked && found.failure.empty();
+    step_ = next_step(step_, {.outcome = outcome_of(found),
+                              .is_sample = is_sample,
+                              .may_repeat = check.always && context_.interception.is_frozen,
+                              .exposure = exposure_of(check, faults)});
   }
-  is_running_ = false;
   thaw();
 
-  // A service may also fail a sample on a connection that an earlier fault has broken.
-  const bool calls_service = std::ranges::any_of(
-      needs_[check.name], [this](const std::string& node) { return reaches_service(node); });
-  const bool was_hit = was_locked || faults != context_.run.faults_begun() || !can_run(check) ||
-                       (faults > 0 && calls_service && !found.failure.empty());
-  if (is_sample && was_hit) {
+  if (step_ == CheckStep::skipped) {
     ++result.skipped;
   } else if (!result.is_final) {
     result = std::move(found);

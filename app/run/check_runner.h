@@ -29,6 +29,7 @@ class CheckRunner {
   bool is_sample_due();
   bool is_decided() const;
   bool can_run(const Check& check) const;
+  FaultExposure exposure_of(const Check& check, std::uint64_t faults_before) const;
   Result<> run_until_violation(Env& env);
   Result<> run_check(Env& env, const Check& check, bool is_sample);
   Result<CommandOutput> execute(Env& env, const Check& check);
@@ -42,7 +43,7 @@ class CheckRunner {
   const sim::NodeId node_;
 
   std::optional<CheckSchedule> schedule_;
-  bool is_running_ = false;
+  CheckStep step_ = CheckStep::counted;  // Of the check that runs, or that has run last.
   std::map<std::string, std::set<std::string>> needs_;  // The nodes that each check has used.
   Time sampled_{};
   Duration sample_interval_{};

@@ -2,6 +2,9 @@
 //
 // No thread waits for a write that a library sends in the background. So if $FAULTLINE_RECORD has
 // an id, both also print where the user's code has last passed that id to a library.
+//
+// A loader may run other code under the name of a file. So both compare the two, and the frames of
+// such code point into no file unless a source map says where they come from.
 #pragma once
 
 #include <string_view>
@@ -48,6 +51,19 @@ def dump_tasks(*_):
     if handler:
         os.write(2, "".join(["Handler of the record:\n", *handler]).encode())
 
+def compare_with_file(event, arguments):
+    name = getattr(arguments[0], "co_filename", "<") if event == "exec" else "<"
+    if name.startswith("<") or "/lib/python" in name or "-packages/" in name:
+        return
+    try:
+        with open(name, "rb") as file:
+            own = compile(file.read(), name, "exec", dont_inherit=True)
+    except Exception:
+        own = None
+    if own != arguments[0]:
+        os.write(2, os.fsencode(f"Other code runs as {name}\n"))
+
+getattr(sys, "addaudithook", id)(compare_with_file)
 signal.signal(signal.SIGPWR, dump_tasks)
 faulthandler.register(signal.SIGPWR, file=2, chain=True)
 if record:
@@ -61,11 +77,18 @@ if record:
 // it sends it, and the stack then also has the functions that await the client.
 inline constexpr std::string_view node_dumper = R"js(Error.stackTraceLimit = 40;
 const fs = require("fs"), path = require("path"), net = require("net");
-const place = /at (?:async )?(?:(.*) \()?(?:file:\/\/)?(\/[^():]*):(\d+):(\d+)\)?$/;
+const pathOf = (name) => name.startsWith("file:") ? require("url").fileURLToPath(name) : name;
+const isOwn = (file) => !file.includes("/node_modules/");
+// The text of a stack may or may not have passed through a source map, so this takes the raw sites.
 function ownStack() {
-  const frames = String(new Error().stack).split("\n").map((line) => place.exec(line))
-    .filter((frame) => frame && frame[2] != __filename);
-  return frames.some((frame) => !frame[2].includes("/node_modules/")) ? frames : null;
+  const usual = Error.prepareStackTrace;
+  Error.prepareStackTrace = (_, sites) => sites;
+  const sites = new Error().stack;
+  Error.prepareStackTrace = usual;
+  const frames = (Array.isArray(sites) ? sites : [])
+    .map((one) => [one.getFileName(), one.getLineNumber(), one.getColumnNumber(), one.getFunctionName()])
+    .filter(([file]) => /^(\/|file:)/.test(file) && file != __filename);
+  return frames.some(([file]) => isOwn(file)) ? frames : null;
 }
 
 const record = process.env.FAULTLINE_RECORD;
@@ -98,25 +121,51 @@ require("v8").promiseHooks.createHook({
   settled(promise) { pending.delete(promise); },
 });
 
-function behindSourceMap(file, line, column) {
-  try {
-    const url = /^\/\/# sourceMappingURL=(\S+)\s*$/m.exec(fs.readFileSync(file, "utf8"))[1];
-    const isInline = url.startsWith("data:");
-    const home = isInline ? file : path.resolve(path.dirname(file), url);
-    const map = JSON.parse(isInline ? Buffer.from(url.split(",")[1], "base64") : fs.readFileSync(home));
-    const entry = new (require("module").SourceMap)(map).findEntry(line - 1, column - 1);
-    const bundled = /^webpack:\/\/[^/]*\/(?:\.\/)?(.*)/.exec(entry.originalSource);
-    const source = bundled ? path.resolve(bundled[1])
-      : path.resolve(path.dirname(home), map.sourceRoot ?? "", entry.originalSource);
-    if (fs.existsSync(source)) return [source, entry.originalLine + 1];
-  } catch {}
-  return [file, line];
+const linesOf = (text) => text.replace(/^\uFEFF/, "").split(/\r?\n/);
+const lineIn = (file, line) => linesOf(fs.readFileSync(file, "utf8"))[line - 1];
+const attempt = (action) => { try { return action(); } catch {} };
+const scripts = new Map();
+function readScripts() {
+  const session = new (require("inspector").Session)(), parsed = [];
+  session.connect();
+  session.on("Debugger.scriptParsed", ({ params }) => parsed.push(params));
+  session.post("Debugger.enable");
+  for (const { url, scriptId, sourceMapURL } of parsed.filter(({ url }) => /^(\/|file:)/.test(url) && isOwn(url)))
+    session.post("Debugger.getScriptSource", { scriptId }, (error, result) =>
+      error || scripts.set(pathOf(url), { lines: linesOf(result.scriptSource), url: sourceMapURL }));
+  session.disconnect();
 }
-const text = (frames) => frames.map(([, name, ...where]) => {
-  const [file, line] = where[0].includes("/node_modules/") ? where : behindSourceMap(...where);
+function behindSourceMap(file, line, column) {
+  const script = scripts.get(file), { lines, url } = script;
+  const isInline = url.startsWith("data:");
+  const home = isInline ? file : path.resolve(path.dirname(file), pathOf(url));
+  const map = script.map ??= JSON.parse(isInline ? Buffer.from(url.split(",")[1], "base64") : fs.readFileSync(home));
+  const entry = (script.index ??= new (require("module").SourceMap)(map)).findEntry(line - 1, column - 1);
+  const bundled = /^webpack:\/\/[^/]*\/(?:\.\/)?(.*)/.exec(entry.originalSource);
+  const source = bundled ? path.resolve(bundled[1])
+    : path.resolve(path.dirname(home), map.sourceRoot ?? "", pathOf(entry.originalSource));
+
+  // The source may have changed since. If the map has no copy, a name at the call must be there.
+  const now = lineIn(source, entry.originalLine + 1), ran = lines[line - 1];
+  const copy = map.sourcesContent?.[map.sources.indexOf(entry.originalSource)];
+  const names = (code) => code.match(/\b(?!(?:await|yield|new|const|return|this)\b)[A-Za-z_]\w*/g) ?? [];
+  const near = [names(ran.slice(0, column - 1)).pop(), ...names(ran.slice(column - 1)).slice(0, 2)];
+  const isCurrent = copy ? linesOf(copy)[entry.originalLine] == now : names(now).some((name) => near.includes(name));
+  if (isCurrent && entry.generatedLine == line - 1) return [source, entry.originalLine + 1];
+}
+// A loader that strips types leaves blanks in their place.
+function inFile(file, line) {
+  const now = lineIn(file, line);
+  if (scripts.get(file).lines[line - 1].split("").every((one, at) => one == " " || one == now[at])) return [file, line];
+}
+const text = (frames) => frames.map(([url, row, column, name]) => {
+  const ran = pathOf(url);
+  const [file, line] = !isOwn(ran) ? [ran, row] : attempt(() => behindSourceMap(ran, row, column))
+    ?? attempt(() => inFile(ran, row)) ?? [`<compiled from ${ran}>`, row];
   return `  File "${file}", line ${line} in ${name ?? "<anonymous>"}\n`;
 }).join("");
 process.on("SIGPWR", () => {
+  attempt(readScripts);
   for (const frames of [...pending.values(), []].reverse().slice(0, 500))
     fs.writeSync(2, "Thread of a promise:\n" + text(frames));
   if (sent.length) fs.writeSync(2, "Handler of the record:\n" + text(sent));

@@ -5,6 +5,7 @@
 #include "app/model/applications.h"
 #include "app/run/file_probes.h"
 #include "harness/campaign/program_files.h"
+#include "harness/programs/log_line.h"
 
 namespace faultline::harness {
 
@@ -129,7 +130,8 @@ void Instances::note_error(std::string_view line) {
       RE2::PartialMatch({line.data(), line.size()}, harmless))
     return;
 
-  ErrorLine found{one_line(line, line_bytes_max), one_line(line, 10 * line_bytes_max),
+  const std::string shown = with_message_first(line);
+  ErrorLine found{one_line(shown, line_bytes_max), one_line(shown, 10 * line_bytes_max),
                   context_.run.faults_begun() > 0};
   RE2::GlobalReplace(&found.form, R"(\w*\d\w*)", "");
   // A number of another width must not move the cut.

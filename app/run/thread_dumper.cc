@@ -13,6 +13,7 @@ namespace {
 // Both times together are shorter than the timeouts of the common clients.
 constexpr Duration time_until_release = 200ms;
 constexpr Duration time_after_release = 1500ms;
+constexpr Duration stopping_time = 500ms;
 constexpr Duration printing_time = 1s;
 constexpr std::size_t dump_lines_max = 100'000;
 
@@ -42,10 +43,24 @@ bool ThreadDumper::is_target(const Probe& probe, const Reached& reached,
          std::ranges::count(reached.context.inputs, request_.input) > 0;
 }
 
+Time ThreadDumper::hold_later_request(const Probe& probe, Time now) {
+  if (now > dump_at_ + printing_time) return now;
+  if (probe.name == request_.probe) {
+    has_sent_another_ = true;
+    return now;
+  }
+  const RequestKind* kind = kind_with_probe(probe.name);
+  const bool is_work =
+      kind != nullptr && kind->before.name == probe.name && kind->purpose != Purpose::other;
+  const bool is_stopped = options_.stops_others && is_work && now >= dump_at_ - stopping_time;
+  return is_stopped ? dump_at_ + 2 * printing_time : now;
+}
+
 std::optional<Time> ThreadDumper::hold_until(const Probe& probe, const Reached& reached,
                                              const ProgramStart& sender) {
   // A fault at a later request would end the process before the dump.
-  if (sender_ != nullptr) return reached.at;
+  if (sender_ != nullptr)
+    return sender_ == &sender ? hold_later_request(probe, reached.at) : reached.at;
   if (!is_target(probe, reached, sender)) {
     // The dumper's code shifts the times, so the kill at a file might come before its call.
     const bool is_at_file = is_probe_of_file(request_.probe) && is_probe_of_file(probe.name);
@@ -53,7 +68,7 @@ std::optional<Time> ThreadDumper::hold_until(const Probe& probe, const Reached& 
   }
   sender_ = &sender;
   dump_at_ = reached.at + time_until_release + time_after_release;
-  return releases_ ? reached.at + time_until_release : dump_at_ + 2 * printing_time;
+  return options_.releases ? reached.at + time_until_release : dump_at_ + 2 * printing_time;
 }
 
 void ThreadDumper::tick(Time now, const ProgramNode& node) {
@@ -68,7 +83,8 @@ void ThreadDumper::tick(Time now, const ProgramNode& node) {
 }
 
 bool ThreadDumper::take_line(const ProgramNode& node, std::string_view line) {
-  if (!is_requested_ || is_done_ || node.name() != request_.node) return false;
+  const bool is_of_hook = is_requested_ || line.starts_with("Other code runs as ");
+  if (!is_of_hook || is_done_ || node.name() != request_.node) return false;
   if (lines_.size() < dump_lines_max) lines_.emplace_back(line);
   return true;
 }

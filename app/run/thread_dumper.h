@@ -17,10 +17,18 @@ namespace faultline::harness {
 
 class ThreadDumper {
  public:
-  /// If `releases` is set, the request goes on some time before the dump. The dump is taken at the
-  /// same instant either way, so two dumps differ only in the threads that wait for the request.
-  ThreadDumper(TracedRequest request, bool releases)
-      : request_(std::move(request)), releases_(releases) {}
+  struct Options {
+    /// The request goes on some time before the dump. The dump is taken at the same instant either
+    /// way, so two dumps differ only in the threads that wait for the request.
+    bool releases = false;
+    /// Other kinds of request are held shortly before the dump. A busy thread then stops at one of
+    /// those, and is not by chance back at the same line with a later record.
+    bool stops_others = false;
+  };
+
+  /// Without a probe in `request`, it only adds its code, and the run goes on to its end.
+  ThreadDumper(TracedRequest request, Options options)
+      : request_(std::move(request)), options_(options) {}
 
   /// Adds the files and the variables that make a runtime respond to the signal.
   void prepare(sim::process::MachineOptions& options) const;
@@ -34,17 +42,21 @@ class ThreadDumper {
 
   bool is_done() const { return is_done_; }
   bool has_held_request() const { return sender_ != nullptr; }
+  /// Returns whether the process has sent a further request of that kind before the dump.
+  bool has_sent_another() const { return has_sent_another_; }
   /// Empty if the process has ended before the dump, or has no handler for the signal.
   const std::vector<std::string>& lines() const { return lines_; }
 
  private:
   bool is_target(const Probe& probe, const Reached& reached, const ProgramStart& sender) const;
+  Time hold_later_request(const Probe& probe, Time now);
 
   const TracedRequest request_;
-  const bool releases_;
+  const Options options_;
 
   const ProgramStart* sender_ = nullptr;
   Time dump_at_ = no_deadline;
+  bool has_sent_another_ = false;
   bool is_requested_ = false;
   bool has_sent_quit_ = false;
   bool is_done_ = false;

@@ -24,6 +24,7 @@ struct Explanation {
   std::optional<std::size_t> input{};
   std::optional<Step> last_write{};
   std::optional<Step> usual_write{};
+  std::string_view row{};  // The name of its row in the table of causes.
 };
 
 struct ExplainedWarning {
@@ -68,6 +69,8 @@ struct ChannelUse {
   std::set<std::string> inputs;
   std::set<std::string> outputs;  // Their records have the ids of the input.
   std::set<std::string> other_outputs;
+  std::set<std::string> read_back;  // The inputs to which it also writes records with those ids.
+  std::string last_read_back;       // The last topic that has got such a record.
   std::set<std::string> missing_topics;
   std::set<std::string>
       missing_steps;                  // Items of `setup` for what a server has said that it lacks.

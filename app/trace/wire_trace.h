@@ -9,6 +9,7 @@
 #include "app/model/step.h"
 #include "app/trace/request_rows.h"
 #include "app/trace/retries.h"
+#include "app/trace/traffic.h"
 
 namespace faultline::harness {
 
@@ -122,10 +123,19 @@ struct Reached {
   std::int32_t server_id = 0;
 };
 
+/// A kind of request at which the brokers close the connection.
+struct UnsupportedRequest {
+  std::string text;  // "Fetch version 3 (they support 4 to 18)"
+  bool moves_data = false;
+  Time first{};
+  Time last{};
+};
+
 /// What Faultline itself has refused, replaced or defaulted. That may be why a program does not
 /// work.
 struct Interference {
-  std::set<std::string> refused_versions;   // "Fetch version 3 (the oldest is 4)"
+  /// The key is the number of the request's kind. A supported version of it removes the entry.
+  std::map<int, UnsupportedRequest> unsupported;
   std::set<std::string> default_responses;  // "GET /about"
   std::set<std::string> unreadable;         // "rabbitmq-0 in AMQP 1.0"
   std::set<std::string> url_variables;      // The variables that hold the URL of a database.
@@ -166,6 +176,7 @@ struct WireTrace {
   std::set<std::uint16_t> ports;    // The program has listened on them.
   std::set<std::string> libraries;  // Those that a fix may name (model/fix.h).
   Interference interference;
+  Traffic traffic;
   ClientFacts client;
 };
 

@@ -56,7 +56,7 @@ void list_fields(const JsonFields& field, Violation& it) {
                                                                                        it.at);
   field("witness_times", it.witness_times)("root", it.root)("offset", it.offset)(
       "witness", it.witness)("spans", it.spans);
-  field("interests", it.interests)("fix", it.fix)("history", it.history)("leads", it.leads);
+  field("interests", it.interests)("fix", it.fix)("groups", it.groups)("leads", it.leads);
   field("sequences", it.sequences)("losses", it.losses);
 }
 

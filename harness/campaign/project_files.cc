@@ -180,7 +180,18 @@ std::optional<std::pair<std::string, std::string>> SourceFinder::find(const std:
   std::ifstream source(path);
   std::string text;
   for (std::uint32_t number = 0; number < line && std::getline(source, text); ++number) continue;
+  if (!source) return std::nullopt;
   return std::pair(shown(path), text);
+}
+
+bool SourceFinder::is_built_after(const std::string& source,
+                                  const std::vector<std::string>& builds) const {
+  std::error_code ignored;
+  const auto changed = fs::last_write_time(directory_ / source, ignored);
+  return std::ranges::any_of(builds, [&](const std::string& build) {
+    return fs::is_regular_file(directory_ / build, ignored) &&
+           fs::last_write_time(directory_ / build, ignored) >= changed;
+  });
 }
 
 // The JVM knows a file only by its package, which lies below a folder such as src/main/java.

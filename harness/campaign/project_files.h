@@ -49,9 +49,13 @@ class SourceFinder {
 
   /// `file` is absolute, or relative to the directory or to any folder of the project. Returns: its
   /// path for display, and the text of the line. Returns nothing unless there is just one such
-  /// file.
+  /// file, and it has that line.
   std::optional<std::pair<std::string, std::string>> find(const std::string& file,
                                                           std::uint32_t line) const;
+
+  /// Returns whether one of `builds` exists that is not older than `source`. The paths are
+  /// absolute, or relative to the directory.
+  bool is_built_after(const std::string& source, const std::vector<std::string>& builds) const;
 
   /// Reads the sources and the configuration below the directory, in the other modules of its Maven
   /// or Gradle build, and among `further` files.

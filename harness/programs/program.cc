@@ -98,6 +98,7 @@ void describe(Fields& fields, Program& program) {
   fields.add("reads", program.reads, fixed);
   fields.add("writes", program.writes, fixed);
   fields.add("dead_letter", program.dead_letter, fixed);
+  fields.add("unused", program.unused, fixed);
   fields.add("guarantee", program.guarantee, fixed);
   fields.add("ordered", program.ordered, fixed);
   fields.add("fail_on", program.fail_on, fixed);

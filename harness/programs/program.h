@@ -84,6 +84,8 @@ struct ApplicationKeys {
   Channels reads;
   Channels writes;
   Channels dead_letter;  // An input that arrives here is not expected in `writes`.
+  /// The channels and the services that may stay idle in the baseline, or refuse each write.
+  std::vector<std::string> unused;
 
   checkers::Guarantee guarantee = checkers::Guarantee::at_least_once;
   bool ordered = false;

@@ -6,6 +6,8 @@
 #include <cstring>
 #include <utility>
 
+#include "harness/programs/log_line.h"
+
 namespace faultline::harness {
 namespace {
 
@@ -57,8 +59,8 @@ void ProgramLog::add(Run& run, std::string_view line, ProgramStart& start,
   }
 
   std::deque<std::string>& last_lines = start.last_lines;
-  std::string& shown = last_lines.emplace_back(line.substr(0, logged_line_bytes_max));
-  if (shown.size() < line.size()) shown += "...";
+  std::string& shown = last_lines.emplace_back(with_message_first(line));
+  if (shown.size() > logged_line_bytes_max) shown = shown.substr(0, logged_line_bytes_max) + "...";
   if (++lines_ <= logged_lines_max)
     run.events.add(std::string(printed_event), std::string(printed_prefix) + shown,
                    std::move(subjects), weight);

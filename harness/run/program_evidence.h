@@ -44,11 +44,10 @@ struct CodeLeads {
 };
 
 struct FindingEvidence {
-  std::optional<reports::RecordHistory> history;
-  std::optional<CodeLeads> leads;
+  std::vector<reports::CauseGroup> groups;  // They have no lines yet.
+  std::vector<CodeLeads> leads;             // One for each group.
   /// The first error that the baseline does not have, as an index into RunResult::operations.
   std::optional<std::uint32_t> first_error;
-  std::string fix;
   std::vector<reports::Sequence> sequences{};
 };
 

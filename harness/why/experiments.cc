@@ -134,7 +134,8 @@ reports::Explanation explain(const Scenario& sampled, std::uint64_t seed, const 
   reports::Explanation explanation;
   explanation.rule = signature.rule;
   explanation.fix = violation.fix;
-  explanation.history = violation.history;
+  explanation.groups = violation.groups;
+  if (!violation.groups.empty()) explanation.history = violation.groups.front().history;
   explanation.sequences = violation.sequences;
   explanation.chain = causal_chain(record.events, violation);
   if (budget <= Duration{}) return explanation;

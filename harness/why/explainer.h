@@ -40,7 +40,7 @@ class Explainer {
                            const RunResult& result, std::span<const RunEvent> events) const;
   /// Replays the seed in other processes, and adds the stack trace and the setting. Only a system
   /// whose violations have leads overrides this.
-  virtual void add_code(const CodeLeads& /*leads*/, const Scenario& /*sampled*/,
+  virtual void add_code(std::span<const CodeLeads> /*leads*/, const Scenario& /*sampled*/,
                         std::uint64_t /*seed*/, unsigned /*jobs*/,
                         reports::Explanation& /*explanation*/) const {}
 

@@ -128,9 +128,9 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
     failure.rule = explanation.rule;
     options.on_chain(failure);
     const auto& leads = recorded.record.violation_of(failure.rule)->leads;
-    if (leads && options.takes_stack_trace)
+    if (!leads.empty() && options.takes_stack_trace)
       explainer_of(recorded.sampled)
-          .add_code(*leads, recorded.sampled, failure.seed, options.jobs, explanation);
+          .add_code(leads, recorded.sampled, failure.seed, options.jobs, explanation);
     options.on_stack_trace(failure);
   }
 

@@ -49,9 +49,9 @@ struct Violation {
   std::optional<RunEvent> root{};     // The first earlier violation that has the same subject.
   // The system under test may set the following fields.
   std::string fix{};  // The usual fix, if the finding looks like a known mistake.
-  std::optional<reports::RecordHistory> history{};
   std::vector<reports::Sequence> sequences{};
-  std::optional<CodeLeads> leads{};
+  std::vector<reports::CauseGroup> groups{};
+  std::vector<CodeLeads> leads{};  // One for each group.
   /// The offset of the affected item. The chain follows the steps of that item.
   std::optional<std::int64_t> offset{};
   std::vector<RunEvent> witness{};  // The client operations that the chain always includes.

@@ -172,6 +172,7 @@ std::string entries_html(std::span<const IndexEntry> entries, std::span<const Ov
 std::string render_report(const Summary& summary, const Diagram& diagram) {
   const std::vector<Cause>& chain = summary.explanation.chain;
   const auto shown = [](std::string_view text) { return markup(shortened(text, max_shown_bytes)); };
+  const std::vector<CauseGroup>& groups = summary.explanation.groups;
   const bool is_sentence_redundant =
       summary.sentence.ends_with(summary.headline) ||
       (diagram.program && !chain.empty() && chain.back().text == summary.sentence);
@@ -201,7 +202,10 @@ std::string render_report(const Summary& summary, const Diagram& diagram) {
        {"scenario", shown(summary.scenario)},
        {"command", shown(summary.command)},
        {"subject", summary.explanation.history ? shown(summary.explanation.history->subject) : ""},
-       {"history", history_html(summary.explanation)},
+       {"history", history_html(summary.explanation.history)},
+       {"causes", std::to_string(groups.size())},
+       {"cause", groups.size() > 1 ? shown(group_text(groups.front())) : ""},
+       {"further", further_groups_html(groups)},
        {"sequences", sequences_html(summary.explanation.sequences)},
        {"stack", stack_html(summary.explanation.stack)},
        {"setting", stack_html(summary.explanation.setting)},

@@ -57,12 +57,17 @@ void list_fields(const JsonFields& field, StackFrame& it) {
 void list_fields(const JsonFields& field, StackTrace& it) {
   field("heading", it.heading)("frames", it.frames);
 }
+void list_fields(const JsonFields& field, CauseGroup& it) {
+  field("records", it.records)("symptom", it.symptom)("cause", it.cause)("mistake", it.mistake);
+  field("fix", it.fix)("history", it.history)("stack", it.stack)("setting", it.setting);
+}
 void list_fields(const JsonFields& field, Explanation& it) {
   field("rule", it.rule)("chain", it.chain)("parts", it.parts)("curve", it.curve)("decided",
                                                                                   it.decided);
   field("whole", it.whole)("runs", it.runs)("complete", it.complete)("fix", it.fix);
   field("history", it.history)("stack", it.stack);
   if (field.reading || it.setting) field("setting", it.setting);
+  if (field.reading || it.groups.size() > 1) field("groups", it.groups);
   if (field.reading || !it.sequences.empty()) field("sequences", it.sequences);
 }
 void list_fields(const JsonFields& field, Summary& it) {

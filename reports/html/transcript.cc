@@ -110,10 +110,10 @@ std::string output_changes_html(const Diagram& diagram) {
   return html;
 }
 
-std::string history_html(const Explanation& explanation) {
-  if (!explanation.history) return {};
+std::string history_html(const std::optional<RecordHistory>& known) {
+  if (!known) return {};
 
-  const RecordHistory& history = *explanation.history;
+  const RecordHistory& history = *known;
   const auto cell = [](const std::vector<std::string>& steps, std::size_t index) {
     return index < steps.size() ? folded("span", steps[index]) : "";
   };
@@ -147,6 +147,28 @@ std::string stack_html(const std::optional<StackTrace>& stack) {
   if (has_others)
     html += "<details><summary>With the frames of libraries</summary>" + element("pre", all) +
             "</details>";
+  return html;
+}
+
+std::string further_groups_html(std::span<const CauseGroup> groups) {
+  std::string html;
+  const auto add = [&](const std::string& title, const std::string& content) {
+    if (!content.empty()) html += element("h2", title) + content;
+  };
+  for (std::size_t index = 1; index < groups.size(); ++index) {
+    const CauseGroup& group = groups[index];
+    html += fmt::format(R"(<section class="card" id="cause-{}">)", index + 1);
+    add(fmt::format("Cause {} of {}", index + 1, groups.size()), element("p", group_text(group)));
+    add("Setting", stack_html(group.setting));
+    add("Stack trace", stack_html(group.stack));
+    if (!group.fix.empty()) add("Suggested fix", element("p", group.fix));
+    if (group.history)
+      add("What the program did with " + group.history->subject,
+          R"(<table class="program"><tr><th>step</th><th>in the baseline</th>)"
+          "<th>in this run</th><th></th></tr>" +
+              history_html(group.history) + "</table>");
+    html += "</section>\n";
+  }
   return html;
 }
 

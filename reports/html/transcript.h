@@ -15,7 +15,9 @@ namespace faultline::reports {
 std::string transcript_html(const Diagram& diagram, std::span<const Cause> chain);
 
 std::string output_changes_html(const Diagram& diagram);
-std::string history_html(const Explanation& explanation);
+std::string history_html(const std::optional<RecordHistory>& known);
 std::string stack_html(const std::optional<StackTrace>& stack);
+/// Returns a section for each group but the first, which the rest of the page describes.
+std::string further_groups_html(std::span<const CauseGroup> groups);
 
 }  // namespace faultline::reports

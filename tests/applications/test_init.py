@@ -16,6 +16,7 @@ from applications.case import PYTHON, InProject
 from support.program import FAULTLINE
 
 WORKER = pathlib.Path(__file__).resolve().parent / "project/init_worker.py"
+SORTER = WORKER.with_name("sorting_worker.py")
 PAID = '{"kind": "paid", "order_id": "a"}'
 
 
@@ -40,6 +41,12 @@ class Quick(WithInit):
         _, test = self.watch(0, "strict")
         self.assertEqual(json.loads(test["input_template"])["amount"], 1)
         self.assertEqual(test["writes"], ["invoices"])
+
+    def test_runs_show_the_result_the_dead_letters_and_the_id(self):
+        record = '{"shop_id": "north", "bill": "B-1"}'
+        _, test = self.init(0, "--sample", record, "--", PYTHON, SORTER)
+        self.assertEqual((test["writes"], test["dead_letter"]), (["failed-payments"], ["cellar"]))
+        self.assertEqual(test["input_template"], '{"shop_id":"north","bill":"B-{{number}}"}')
 
     def test_a_served_document_gives_the_route_and_the_body(self):
         _, test = self.watch(0, "documented-api")
@@ -78,6 +85,49 @@ class Slow(WithInit):
         self.write("README.md", "POST /v1/orders is gone, POST /v2/calls fails. POST /v2/orders")
         self.assertEqual(self.watch(0, "api")[1]["reads"], ["http://localhost:8080/v2/orders"])
 
+    def test_runs_show_the_retries_and_where_a_refused_record_goes(self):
+        command = PYTHON, SORTER, "retries", "calls"
+        _, test = self.init(0, "--sample", '{"bill": "a"}', "--", *command)
+        self.assertEqual((test["reads"], test["dead_letter"]), (["orders"], ["cellar", "attic"]))
+
+    def test_the_dead_letters_of_a_guessed_record_are_no_result(self):
+        self.assertIn("'cellar'. Is that a result", self.init(6, "--", PYTHON, SORTER, "logs")[0])
+        _, test = self.init(0, "--", PYTHON, SORTER, "explains")
+        self.assertEqual(test["writes"], ["failed-payments"])
+        self.write("old-orders.json", '{"id": "a"}')
+        self.write("orders.json", '{"bill": "a"}')
+        self.assertEqual(self.init(0, "--", PYTHON, SORTER)[1]["writes"], ["failed-payments"])
+
+    def test_a_queue_from_which_records_come_back_has_no_dead_letters(self):
+        self.write(
+            "worker.py",
+            """
+            import pika
+            channel = pika.BlockingConnection().channel()
+            back = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "jobs"}
+            channel.queue_declare("errors", arguments=back | {"x-message-ttl": 1000})
+            channel.queue_declare("jobs")
+            for _, own, body in channel.consume("jobs", auto_ack=True):
+                aside = "cellar" if own.headers and "x-death" in own.headers else "errors"
+                channel.basic_publish("", "done" if b'"id"' in body else aside, body)
+            """,
+        )
+        _, test = self.init(0, "--with", "rabbitmq", "--", PYTHON, "worker.py")
+        self.assertEqual(test["dead_letter"], ["rabbitmq:cellar"])
+
+    def test_each_address_reaches_its_own_server(self):
+        first = '{image: redis, ports: ["7001:6379"]}'
+        second = '{image: redis, ports: ["6379:6379"]}'
+        self.write("compose.yaml", f"services: {{a: {first}, b: {second}}}")
+        script = """redis-cli -h a set name a; redis-cli -h b set name b
+            echo got $(redis-cli get name) $(redis-cli -h host.docker.internal -p 7001 get name)"""
+        self.assertIn("got b a", self.init(6, "--", "sh", "-c", script)[0])
+
+    def test_two_databases_in_one_server(self):
+        script = "psql -d one -c '' && psql -d two -c '' && echo has both"
+        text, _ = self.init(6, "--with", "postgres", "--", "sh", "-c", script)
+        self.assertIn("has both", text)
+
     def test_an_aggregate_and_a_producer(self):
         self.assertEqual(self.watch(0, "sum")[1]["guarantee"], "last-value")
         self.assertEqual(self.watch(0, "producer")[1]["writes"], ["ticks"])
@@ -105,8 +155,8 @@ class Slow(WithInit):
 
     def test_the_id_goes_into_the_member_by_which_the_program_deduplicates(self):
         _, test = self.watch(0, "once", "--sample", '{"ticket": "t-17", "user_id": "a"}')
-        self.assertEqual(json.loads(test["input_template"])["ticket"], "{{id}}")
-        self.assertEqual(test["dead_letter"], ["orders-dlt"])
+        self.assertEqual(json.loads(test["input_template"])["ticket"], "t-{{number}}")
+        self.assertNotIn("dead_letter", test)  # It reads orders-dlt, but never writes there.
 
     def test_a_program_that_reads_one_partition(self):
         self.assertEqual(self.watch(0, "one-partition")[1]["partitions"], 1)

@@ -59,6 +59,7 @@ class Quick(WithFailure):
 @pytest.mark.nightly(every=3)
 class Slow(WithFailure):
     def test_the_default_of_the_library(self):
+        self.write("other.py", "enable_auto_commit = False")
         self.assertIn("the default", self.of_consumer("kill")["setting"]["heading"])
 
     def test_a_timer_commits_while_the_program_waits_for_its_server(self):
@@ -128,7 +129,7 @@ class Slow(WithFailure):
 
     @pytest.mark.needs("node")
     def test_a_source_map_and_a_timer_of_node(self):
-        self.write("src/app.ts", "types\n\ntimer\nserver\nbody\nthe write\n")
+        self.write("src/app.ts", "types\n\ntimer\nserver\nbody\nfetch().catch() // the write\n")
         mappings = {"version": 3, "sources": ["../src/app.ts"], "mappings": "AAEA" + ";AACA" * 5}
         inline = base64.b64encode(json.dumps(mappings).encode()).decode()
         self.write(

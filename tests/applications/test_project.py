@@ -162,6 +162,42 @@ class Compose(InProject):
         self.assertIn("the service 'b'", text)
         self.assertNotIn("topics", text)
 
+    def test_the_test_has_the_shape_of_the_file(self):
+        self.write("Dockerfile", "FROM go AS dev\nCMD air\nFROM base\nCMD sleep 9")
+        self.write("sql/1.sql", "")
+        self.write(
+            "compose.yaml",
+            """
+            services:
+              copy: {image: redis, command: redis-server --replicaof locks 6379}
+              locks: {image: redis, ports: ["7001:6379"], command: --maxmemory 1mb}
+              redis: {image: redis}
+              users: {image: postgres}
+              bills: {image: postgres}
+              schema: {image: flyway, command: "-url=jdbc:postgresql://bills/a", volumes: [./sql:/s]}
+              api: {build: {context: ., target: dev}, ports: ["81:80", "90:90"], restart: "no"}
+              spare: {build: ., scale: 0}
+              worker:
+                build: .
+                deploy: {replicas: "${WORKERS:-2}"}
+                extra_hosts: ["outside:host-gateway"]
+                environment: {API: "http://outside:81/v1"}
+            """,
+        )
+        output = self.command(0, "init", "--no-watch").stdout
+        text = (self.folder / "faultline.toml").read_text()
+        (test,) = tomllib.loads(text)["test"].values()
+        api, worker = test["service"].values()
+        self.assertEqual(api, {"command": ["sleep", "9"], "addresses": ["outside:90"]})
+        self.assertEqual((worker["count"], worker["environment"]["API"]), (2, "http://api:80/v1"))
+        self.assertEqual(test["setup"], ["bills:sql/1.sql"])
+        for url in ("redis://redis:", "locks=redis://copy:", "locks=redis://outside:7001"):
+            self.assertIn('"' + url, text)
+        for note in ("cluster with 'locks'", "0 replicas", "`restart` (api)", "file watcher"):
+            self.assertIn(note, output)
+            self.assertIn(note, text.replace("\n# ", " "))
+        self.assertEqual(self.draft("--service", "worker")[1]["count"], 2)
+
     def test_a_login_is_escaped_for_its_url(self):
         login = """{POSTGRES_USER: "a'b@c", POSTGRES_DB: "50%41,$$x"}"""
         self.write("compose.yaml", f"services: {{db: {{image: postgres, environment: {login}}}}}")

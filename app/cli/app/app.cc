@@ -402,6 +402,10 @@ class AppTest {
     const bool is_targeted = failed.scenario.chaos.families.empty();
     if (result_.search.is_interrupted() || (is_targeted && found.scenario.faults.size() <= 1))
       how.shrinking = none;
+    // The shrinker keeps only the first mistake.
+    const auto has_fix = [](const reports::CauseGroup& group) { return !group.fix.empty(); };
+    const std::span groups(result_.finding.groups);
+    if (!groups.empty() && std::ranges::any_of(groups.subspan(1), has_fix)) how.shrinking = none;
 
     Result<harness::Failure> known = investigate_in_terminal(found, how);
     // Even a fault that was not injected can change the timing of the input.

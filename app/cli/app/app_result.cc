@@ -9,6 +9,7 @@
 
 #include "app/cli/app/unchecked.h"
 #include "app/explain/rules.h"
+#include "app/explain/traffic_text.h"
 #include "base/shell_quote.h"
 #include "cli/common/colour.h"
 #include "cli/testing/consent.h"
@@ -409,13 +410,66 @@ nlohmann::ordered_json row_json(const KindResult& kind) {
   return row;
 }
 
+std::vector<reports::Row> cause_rows(const AppFinding& finding) {
+  if (finding.groups.size() < 2) return {{"cause", finding.cause}};
+  std::vector<reports::Row> rows;
+  for (const reports::CauseGroup& group : finding.groups)
+    rows.push_back({fmt::format("cause {}", rows.size() + 1), reports::group_text(group)});
+  return rows;
+}
+
+/// Returns a line for each cause that has a fix.
+std::string all_fixes_of(const AppFinding& finding) {
+  if (finding.groups.size() < 2) return finding.fix;
+  std::vector<std::string> lines;
+  for (std::size_t index = 0; index < finding.groups.size(); ++index) {
+    if (const std::string& fix = finding.groups[index].fix; !fix.empty())
+      lines.push_back(fmt::format("For cause {}: {}", index + 1, fix));
+  }
+  return fmt::format("{}", fmt::join(lines, "\n"));
+}
+
+void add_history_and_lines(nlohmann::ordered_json& json, const reports::CauseGroup& group) {
+  if (const std::optional<reports::RecordHistory>& history = group.history)
+    json["history"] = {{"subject", history->subject},
+                       {"baseline", history->baseline},
+                       {"run", history->run},
+                       {"first_difference", history->first_difference}};
+  for (const auto& [key, stack] : {std::pair("stack", group.stack), {"setting", group.setting}}) {
+    if (!stack) continue;
+    std::vector<std::string> frames;
+    for (const reports::StackFrame& frame : stack->frames) {
+      if (frame.is_own) frames.push_back(reports::frame_text(frame));
+    }
+    json[key] = {{"heading", stack->heading}, {"frames", frames}};
+  }
+}
+
+void add_causes(nlohmann::ordered_json& failure, std::span<const reports::CauseGroup> groups) {
+  if (!groups.empty()) add_history_and_lines(failure, groups.front());
+  failure["causes"] = nlohmann::ordered_json::array();
+  for (const reports::CauseGroup& group : groups) {
+    nlohmann::ordered_json& json = failure["causes"].emplace_back();
+    json = {{"records", group.records},
+            {"symptom", group.symptom},
+            {"cause", group.cause},
+            {"mistake", group.mistake},
+            {"fix", group.fix}};
+    add_history_and_lines(json, group);
+  }
+}
+
 reports::TestCase test_case_of(const KindResult& kind, const AppResult& result) {
   using Status = reports::TestCase::Status;
   if (kind.example) {
     const AppFinding& finding = kind.example->findings.front();
     const bool is_error = exit_code_of(*kind.example) == ExitCode::internal;
-    return {kind.name,      "",         is_error ? Status::error : Status::failure, finding.rule,
-            finding.text(), finding.fix};
+    return {kind.name,
+            "",
+            is_error ? Status::error : Status::failure,
+            finding.rule,
+            finding.text(),
+            all_fixes_of(finding)};
   }
 
   const AppSearch& search = result.search;
@@ -445,8 +499,8 @@ harness::SearchVerdict AppResult::verdict() const {
 void print_verdict(std::FILE* to, const AppResult& result) {
   const Colour colour = result.exit_code() == ExitCode::ok ? Colour::green : Colour::red;
   fmt::print(to, "{}: {}\n", coloured(to, colour, result.verdict().words), summary_of(result));
-  std::vector<reports::Row> rows{{"cause", result.finding.cause},
-                                 {"first error", result.finding.error_line}};
+  std::vector<reports::Row> rows = cause_rows(result.finding);
+  rows.push_back({"first error", result.finding.error_line});
   std::erase_if(rows, [](const reports::Row& row) { return row.text.empty(); });
   fmt::print(to, "{}\n", reports::rows_text(rows));
 
@@ -455,7 +509,10 @@ void print_verdict(std::FILE* to, const AppResult& result) {
       fmt::print(to, "Warning: {}\n\n", crashes);
   }
   print_table(to, result);
-  fmt::print(to, "\n{}", reports::rows_text(conditions_of(result)));
+  fmt::print(
+      to, "\n{}{}",
+      reports::rows_text(traffic_rows(result.prepared->applications(), result.options.verbose)),
+      reports::rows_text(conditions_of(result)));
   if (result.options.verbose)
     fmt::print(to, "\n{}", reports::rows_text(shortcuts_of(result.search)));
   if (const std::string untested = untested_text(result.search.matrix);
@@ -488,8 +545,8 @@ void print_ending(std::FILE* to, const AppResult& result) {
     fmt::print(
         to, "\nReport: {}\nTo replay it{} (`debug` in place of `run` stops it at a step):\n{}\n",
         report_path(result), condition, coloured(to, Colour::plain, prefix + command_of(result)));
-  } else if (!result.finding.fix.empty() && !result.has_printed_fix) {
-    fmt::print(to, "\n{}", reports::fix_text(result.finding.fix));
+  } else if (!all_fixes_of(result.finding).empty() && !result.has_printed_fix) {
+    fmt::print(to, "\n{}", reports::fix_text(all_fixes_of(result.finding)));
   }
 }
 
@@ -525,6 +582,8 @@ nlohmann::ordered_json result_json(const AppResult& result) {
       {"unmet_assertions", unmet_assertions(result)},
       {"wall_seconds", result.seconds}};
 
+  for (const reports::Row& row : traffic_rows(result.prepared->applications(), true))
+    json["traffic"].push_back(row.text);
   for (const reports::Row& row : conditions_of(result)) json["conditions"][row.label] = row.text;
   for (const reports::Row& row : result.stale_reports) {
     nlohmann::ordered_json& stale = json["conditions"][row.label];
@@ -558,29 +617,16 @@ nlohmann::ordered_json result_json(const AppResult& result) {
                      {"application", subject_of(result).name},
                      {"first_in_run", search.first_failed_run}};
   if (!finding.check.empty()) json["failure"]["check"] = finding.check;
+  add_causes(json["failure"], result.failure ? result.failure->explanation.groups : finding.groups);
   if (!result.failure) return json;
   json["failure"]["faults"] = result.failure->scenario.faults.size();
   const reports::Explanation& explanation = result.failure->explanation;
-  if (const std::optional<reports::RecordHistory>& history = explanation.history)
-    json["failure"]["history"] = {{"subject", history->subject},
-                                  {"baseline", history->baseline},
-                                  {"run", history->run},
-                                  {"first_difference", history->first_difference}};
   for (const auto& [title, steps] : explanation.sequences) {
     nlohmann::ordered_json& sequence = json["failure"]["sequences"].emplace_back();
     sequence["title"] = title;
     for (const reports::SequenceStep& step : steps)
       sequence["steps"].push_back(
           {{"from", step.from}, {"to", step.to}, {"label", step.label}, {"problem", step.problem}});
-  }
-  for (const auto& [key, stack] :
-       {std::pair("stack", explanation.stack), {"setting", explanation.setting}}) {
-    if (!stack) continue;
-    std::vector<std::string> frames;
-    for (const reports::StackFrame& frame : stack->frames) {
-      if (frame.is_own) frames.push_back(reports::frame_text(frame));
-    }
-    json["failure"][key] = {{"heading", stack->heading}, {"frames", frames}};
   }
   json["failure"]["report"] = report_path(result);
   json["failure"]["command"] = command_of(result);

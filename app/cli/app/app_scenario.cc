@@ -198,6 +198,12 @@ Result<> add_or_merge(const harness::Program& program, const std::string& argume
                  fmt::format("--with: two URLs of '{}' have different logins or databases. For a "
                              "second server, write NAME=URL",
                              program.name));
+  // Another server of this kind may have the stated address among its default ones.
+  for (harness::Program& other : programs) {
+    std::vector<std::string>& own = other.addresses;
+    if (!own.empty())
+      own.erase(std::remove(own.begin() + 1, own.end(), program.addresses.front()), own.end());
+  }
   earlier->addresses.push_back(program.addresses.front());
   return {};
 }

@@ -46,6 +46,9 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
                "mongodb:DATABASE.COLLECTION, 'HOST:POST /charges', 'sh:cat FILE'");
   add_repeated("--dead-letter", options.dead_letter, "OUTPUT",
                "A dead-letter output. Records that end up here are not expected in --writes");
+  add_repeated("--unused", tested.unused, "NAME",
+               "A channel or a service that is meant to get nothing in the run without faults,\n"
+               "or a table that is meant to refuse each write. Can be repeated");
 
   sub->add_option("--guarantee", options.guarantee,
                   "The delivery guarantee to check. last-value checks each key's final value,\nfor "
@@ -195,8 +198,8 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
   add_output_options(*sub, options.json, options.ci);
 
   set_heading(*sub, "Inputs, outputs and guarantee",
-              {"--reads", "--writes", "--dead-letter", "--guarantee", "--ordered", "--fail-on",
-               "--id", "--ignore", "--confirms", "--settle"});
+              {"--reads", "--writes", "--dead-letter", "--unused", "--guarantee", "--ordered",
+               "--fail-on", "--id", "--ignore", "--confirms", "--settle"});
   set_heading(*sub, "Test data",
               {"--input", "--input-template", "--enqueue", "--records", "--input-time",
                "--concurrency", "--keys", "--retries", "--prepare", "--test-commands"});

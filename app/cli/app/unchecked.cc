@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "app/explain/traffic_text.h"
 #include "harness/faults/words.h"
 
 namespace faultline::cli {
@@ -48,6 +49,20 @@ void add_of_baseline(const harness::Baseline& baseline, std::vector<reports::Row
     rows.push_back({"not there", harness::missing_addresses_text(trace.missing_addresses)});
   const std::set<std::string>& refused = trace.starts.back().refused_calls;
   if (!refused.empty()) rows.push_back({"not simulated", harness::refused_calls_text(refused)});
+}
+
+void add_of_wire(const harness::WireTrace& wire, const harness::Program& program,
+                 std::vector<reports::Row>& rows) {
+  const std::string unsupported = unsupported_requests_text(wire.interference);
+  if (!unsupported.empty()) rows.push_back({"unsupported", program.name + ": " + unsupported});
+
+  // A single refusal is often that of a set-up at the first use, such as "already exists".
+  const auto is_refused = [&](const auto& one) {
+    return one.second.accepted == 0 && std::cmp_greater(one.second.count, program.count);
+  };
+  const auto refused = std::ranges::find_if(wire.traffic.writes, is_refused);
+  if (refused != wire.traffic.writes.end())
+    rows.push_back({"refused", "without faults, " + refusal_text(refused->second)});
 }
 
 void add_of_search(const harness::AppSearch& search, std::vector<reports::Row>& rows) {
@@ -96,8 +111,10 @@ void add_of_search(const harness::AppSearch& search, std::vector<reports::Row>& 
 
 std::vector<reports::Row> unchecked_in(const AppResult& result) {
   std::vector<reports::Row> rows;
-  for (const harness::Baseline& baseline : result.prepared->baselines)
+  for (const harness::Baseline& baseline : result.prepared->baselines) {
     add_of_baseline(baseline, rows);
+    add_of_wire(baseline.trace, baseline.expectation.program, rows);
+  }
 
   const harness::Expectation* irregular =
       result.irregular != nullptr ? &result.irregular->expectation : nullptr;

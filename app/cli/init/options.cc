@@ -71,7 +71,7 @@ void add_init_command(CLI::App& app, CommandLine& line) {
 
   sub->footer(
       "Example: faultline init -- java -jar billing.jar\n"
-      "Your application runs a few times in the simulator, without faults. No image is pulled or "
+      "Your application runs a few times in the simulator. No image is pulled or "
       "run.\n"
       "Guide: docs/applications/quick-start.md.\n"
       "Exit status: 0 the test is complete (or --no-watch), 6 the file lacks something,\n"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/protocols/traffic_counter.h"
 #include "app/servers/kafka/exchanges.h"
 #include "app/servers/kafka/input_offsets.h"
 #include "app/servers/kafka/request_probes.h"
@@ -104,6 +105,10 @@ class KafkaClient final : public BrokerClient {
     });
     if (!is_over) return;
 
+    if (trace_.traffic.is_counted) {
+      TrafficCounter counter(trace_.traffic, "", trace_, trace_.identity.input_ids());
+      wire_->count_traffic(counter);
+    }
     wire_->note_libraries(trace_.libraries);
     facts.unread_queues = offsets_.unread_partitions();
     for (const FailedSend& send : abandoned_sends(trace_))

@@ -44,6 +44,15 @@ bool is_read_by_proxy(const protocol::RequestHeader& header) {
   return is_of_interest && protocol::api_info(header.api_key).has(header.api_version);
 }
 
+/// Returns an empty text if a broker responds to the request. ApiVersions always gets a response.
+std::string unsupported_text(ApiKey api, std::int16_t version) {
+  const protocol::ApiInfo* info = protocol::find_api(api);
+  if (info == nullptr) return fmt::format("the request with the API key {}", static_cast<int>(api));
+  if (info->has(version) || api == ApiKey::api_versions) return {};
+  return fmt::format("{} version {} (they support {} to {})", info->name, version,
+                     info->min_version, info->max_version);
+}
+
 /// Returns whether the fault applies to `api`. A fault that specifies no kind of request applies to
 /// all kinds. Metadata has no injectable errors, so an error fault triggered by Metadata applies to
 /// the next request.
@@ -180,14 +189,19 @@ class RequestProxy::Connection final : public InterceptedStream {
   }
 
   // A broker closes the connection at such a request, and the client may not log why.
-  void note_old_version(const Slice& request) {
+  void note_unsupported(const Slice& request) {
     if (request.size() < 4) return;
-    const auto api = static_cast<ApiKey>(load_be<std::int16_t>(request.data()));
-    const auto version = load_be<std::int16_t>(request.data() + 2);
-    if (probes_of(api) == nullptr || version < 0) return;
-    if (const auto oldest = protocol::api_info(api).min_version; version < oldest)
-      seen_.interference.refused_versions.insert(
-          fmt::format("{} version {} (the oldest is {})", to_string(api), version, oldest));
+    const auto key = load_be<std::int16_t>(request.data());
+    const auto api = static_cast<ApiKey>(key);
+    std::string text = unsupported_text(api, load_be<std::int16_t>(request.data() + 2));
+    std::map<int, UnsupportedRequest>& known = seen_.interference.unsupported;
+    if (text.empty()) {
+      known.erase(key);
+      return;
+    }
+    const bool moves_data = probes_of(api) != nullptr && probes_of(api)->purpose != Purpose::other;
+    known.try_emplace(key, UnsupportedRequest{std::move(text), moves_data, now()})
+        .first->second.last = now();
   }
 
   /// Returns nullopt if this kind of request has no probes, or if the request cannot be parsed.
@@ -199,7 +213,7 @@ class RequestProxy::Connection final : public InterceptedStream {
 
     codec::Reader reader(frame.from(frame_length_bytes));
     const Result<protocol::RequestHeader> header = protocol::decode_request_header(reader);
-    note_old_version(frame.from(frame_length_bytes));
+    note_unsupported(frame.from(frame_length_bytes));
     if (!header || !is_read_by_proxy(*header)) return std::nullopt;
     Result<WireLog::Message> request =
         protocol::request_of(header->api_key).decode(reader, header->api_version);

@@ -167,7 +167,8 @@ class KafkaSteps {
     step.traits.add(Trait::transactional, !is_alone)
         .add(Trait::closing, is_followed_by(ApiKey::leave_group))
         .add(Trait::at_rebalance, is_followed_by(ApiKey::join_group))
-        .add(Trait::overtaken, has_written_later_record(commit))
+        .add(Trait::overtaken,
+             span.end > source_->receipt.position + 1 && has_written_later_record(commit))
         .add(Trait::on_timer, is_timed && writes_before_commits(trace_));
   }
 
@@ -176,23 +177,29 @@ class KafkaSteps {
     const auto is_done = [&](const auto& request) {
       return request.responded && *request.responded <= commit.sent;
     };
+    // A client has a queue for each partition, so records that it holds may leave in any order.
+    std::set<std::pair<std::string_view, std::string_view>> sent;
+    for (const Exchange& send : wire_.exchanges) {
+      if (!is_done(send)) continue;
+      for (const ProducedBatch& batch : send.batches) {
+        for (const OutputRecord& one : batch.records) sent.emplace(one.id, one.topic);
+      }
+    }
+    std::set<std::vector<std::size_t>> called_with;
+    for (const ServerCall& call : trace_.calls) {
+      if (call.has_taken_effect && is_done(call)) called_with.insert(call.inputs);
+    }
+
     for (std::size_t index = 0; index < std::min(trace_.output.size(), records_examined_max);
          ++index) {
       const OutputRecord& other = trace_.output[index];
-      const FedRecord* later = trace_.source_of(other);
-      if (later == nullptr || later->receipt.queue != source_->receipt.queue ||
-          later->receipt.position <= source_->receipt.position ||
-          span_past(commit, *later) == nullptr)
-        continue;
-
-      // A client has a queue for each partition, so records that it holds may leave in any order.
-      const auto writes_it = [&](const ServerCall& call) {
-        return call.has_taken_effect && call.inputs == other.inputs && is_done(call);
-      };
-      if (other.topic.empty() ? trace_.output_times[index] <= commit.sent
-                              : std::ranges::any_of(sends_of(trace_, other),
-                                                    [&](auto* send) { return is_done(*send); }) ||
-                                    std::ranges::any_of(trace_.calls, writes_it))
+      const bool is_finished = other.topic.empty() ? trace_.output_times[index] <= commit.sent
+                                                   : sent.contains({other.id, other.topic}) ||
+                                                         called_with.contains(other.inputs);
+      const FedRecord* later = is_finished ? trace_.source_of(other) : nullptr;
+      if (later != nullptr && later->receipt.queue == source_->receipt.queue &&
+          later->receipt.position > source_->receipt.position &&
+          span_past(commit, *later) != nullptr)
         return true;
     }
     return false;

@@ -7,6 +7,7 @@
 #include "app/records/text.h"
 #include "app/servers/kafka/responses.h"
 #include "broker/client/record.h"
+#include "broker/protocol/consumer_protocol.h"
 #include "broker/protocol/messages.h"
 #include "broker/protocol/record.h"
 
@@ -197,6 +198,9 @@ void WireLog::read_request(Exchange& exchange, const Message& request) {
       for (const auto& offered : join.protocols)
         joins_as_streams = joins_as_streams || offered.name == "stream";
       session_timeouts_[join.group_id] = join.session_timeout_ms * 1ms;
+      if (join.protocol_type != "consumer" || join.protocols.empty()) break;
+      if (const auto wanted = decode_subscription(join.protocols.front().metadata))
+        subscribed_topics_.insert(wanted->topics.begin(), wanted->topics.end());
       break;
     }
     case ApiKey::heartbeat: {
@@ -209,6 +213,8 @@ void WireLog::read_request(Exchange& exchange, const Message& request) {
       const auto& heartbeat = message_as<ConsumerGroupHeartbeatRequest>(request);
       raise_timeout(timeouts.rebalance, heartbeat.rebalance_timeout_ms);
       lower_timeout(timeouts.shortest, heartbeat.rebalance_timeout_ms);
+      if (const auto& wanted = heartbeat.subscribed_topic_names)
+        subscribed_topics_.insert(wanted->begin(), wanted->end());
       break;
     }
     case ApiKey::init_producer_id: {
@@ -265,6 +271,9 @@ void WireLog::read_fetched(Exchange& exchange, const Message& response) {
       exchange.offsets.push_back({name, first, batches.back().next_offset()});
       for (const protocol::BatchView& batch : batches) {
         if (keeps_contents) add_contents(exchange, name, batch, first);
+        const auto count = std::min<std::int64_t>(batch.count(), batch.next_offset() - first);
+        if (!batch.is_control() && count > 0)
+          exchange.offsets.back().records += static_cast<std::size_t>(count);
       }
     }
   }

@@ -22,6 +22,8 @@
 
 namespace faultline::harness {
 
+class TrafficCounter;
+
 /// Returns "orders" for "orders-0".
 inline std::string topic_in(const std::string& partition) {
   return partition.substr(0, partition.rfind('-'));
@@ -33,6 +35,7 @@ struct OffsetSpan {
   std::string partition;
   std::int64_t first = 0;
   std::int64_t end = 0;
+  std::size_t records = 0;  // Of a fetch, without the markers of transactions.
 };
 
 struct ProducedBatch {
@@ -155,6 +158,8 @@ class WireLog final : public ServerLog {
   Hint hint(const Program& program, const AppTrace& trace) const override;
   void add_use(const AppTrace& trace, ChannelUse& use) const override;
   std::vector<Transfer> transfers(const AppTrace& trace) const override;
+  /// traffic.cc has this.
+  void count_traffic(TrafficCounter& counter) const;
 
   bool keeps_contents = false;
 
@@ -197,6 +202,7 @@ class WireLog final : public ServerLog {
 
   Identity identity_;
   std::map<Uuid, std::string> topics_;
+  std::set<std::string> subscribed_topics_;
   std::map<std::string, Duration> session_timeouts_;  // The key is the group.
   /// The offsets in each process's open transaction. The key is an index into AppTrace::starts.
   std::map<std::size_t, std::vector<OffsetSpan>> in_transaction_;

@@ -275,6 +275,10 @@ void WireLog::add_use(const AppTrace&, ChannelUse& use) const {
     for (const ProducedBatch& batch : exchange.batches) {
       const std::string topic = topic_in(batch.partition);
       // A topic that the program reads back is its own state, or that of its retries.
+      if (use.inputs.contains(topic) && std::ranges::any_of(batch.records, has_id)) {
+        use.read_back.insert(topic);
+        use.last_read_back = topic;
+      }
       if (use.inputs.contains(topic)) continue;
       (std::ranges::any_of(batch.records, has_id) ? use.outputs : use.other_outputs).insert(topic);
     }

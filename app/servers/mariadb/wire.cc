@@ -76,6 +76,7 @@ class MysqlProtocol final : public WireProtocol {
       requests.back().executing_bytes = header_bytes + packet->body.size();
       requests.back().bytes_after = from_client_.unread().size();
       awaited_.push_back(command == com_stmt_prepare ? last_prepared_ : "");
+      requests.back().prepared = awaited_.back();
     }
     return requests;
   }

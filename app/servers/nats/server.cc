@@ -39,8 +39,8 @@ std::vector<Fix> nats_fixes() {
        "A core subscription, or a consumer with AckNone, gets each message at most once. Use a "
        "durable consumer of JetStream with AckExplicit, and Ack after the work."},
       {early_ack, input, "nats-early-ack",
-       "Call Ack only after the message's work is done, and InProgress if that takes longer than "
-       "AckWait. With AckAll, an ack also covers all earlier messages."},
+       "Call Ack, or delete the message, only after its work is done. Call InProgress if that "
+       "takes longer than AckWait. With AckAll, an ack also covers all earlier messages."},
       {ack_of_failure, input, "nats-ack-after-failure",
        "After a failure that may pass, call Nak or NakWithDelay, and neither Ack nor Term."},
       {unconfirmed, output, "nats-no-confirm",

@@ -11,6 +11,8 @@
 #include <utility>
 
 #include <re2/re2.h>
+#include "app/protocols/traffic_counter.h"
+#include "app/queues/queue_log.h"
 #include "app/records/json.h"
 #include "app/servers/nats/nats.h"
 #include "app/trace/request_rows.h"
@@ -112,6 +114,24 @@ std::optional<QueueEvent> missed_in(const NatsOperation& request, const JsonValu
                                     filter.empty() ? in_lower_case(stream) + ".>" : filter));
 }
 
+/// Returns what a request to the API deletes if it succeeds.
+std::optional<QueueEvent> deletion_in(const NatsOperation& request) {
+  using enum Deletion::Scope;
+  static const RE2 subject(R"(\$JS\.API\.(STREAM\.(?:MSG\.DELETE|PURGE|DELETE))\.([^.]+))");
+  QueueEvent event{QueueEvent::Kind::deleted};
+  if (!RE2::FullMatch(request.subject, subject, &event.verb, &event.name)) return std::nullopt;
+
+  const JsonValue options = parse_json(request.body);
+  event.subject = text_member(options, "filter");
+  if (const std::int64_t kept = number_in(options, "keep"); kept > 0)
+    event.deletion = {outside, -kept, -1};
+  if (const std::int64_t sequence = number_in(options, "seq"); sequence > 0) {
+    event.tag = fmt::format("{} {}", event.name, sequence);
+    event.deletion = {event.verb == "STREAM.PURGE" ? earlier : named};
+  }
+  return event;
+}
+
 class NatsProtocol final : public WireProtocol {
  public:
   std::vector<WireRequest> read_requests(std::string_view bytes) override {
@@ -132,6 +152,7 @@ class NatsProtocol final : public WireProtocol {
                                       .is_for_replies = operation->subject.starts_with("_INBOX"),
                                       .needs_no_ack = true}}});
     }
+    for (const WireRequest& request : requests) count_events(request.events);
     return requests;
   }
 
@@ -143,6 +164,7 @@ class NatsProtocol final : public WireProtocol {
       if (operation->name == "-ERR")
         responses.push_back({.text = operation->body, .is_error = true, .is_pushed = true});
     }
+    for (const WireResponse& response : responses) count_events(response.events);
     return responses;
   }
 
@@ -150,6 +172,26 @@ class NatsProtocol final : public WireProtocol {
 
  private:
   using Kind = QueueEvent::Kind;
+
+  // A consumer of JetStream waits on its stream, and any other one on a pattern of subjects.
+  void count_events(std::span<const QueueEvent> events) {
+    if (traffic == nullptr) return;
+    for (const QueueEvent& event : events) {
+      if (event.kind == Kind::subscribed && !event.is_for_replies) {
+        traffic->add_subscription(event.name);
+        if (event.style == QueueStyle::broadcast) patterns_.insert(event.name);
+      }
+      if (event.kind == Kind::delivered)
+        traffic->add_received(event.name, event.via.substr(0, event.via.find(' ')));
+      if (event.kind != Kind::taken) continue;
+
+      traffic->add_received(event.name, event.name);
+      for (const std::string& pattern : patterns_) {
+        if (matches_subject(pattern, event.name))
+          traffic->add_subscription(pattern, Reception::served);
+      }
+    }
+  }
 
   WireRequest request_in(const NatsOperation& message) {
     WireRequest request{.text = "PUB " + message.subject,
@@ -162,6 +204,7 @@ class NatsProtocol final : public WireProtocol {
     } else if (message.subject.starts_with(api_prefix)) {
       if (message.subject.find(".CREATE.") != std::string::npos)
         request.kind = &request_kinds::subscribe;
+      if (deletion_in(message)) request.kind = &request_kinds::ack;
     } else if (!message.subject.starts_with("$JS.") && !message.subject.starts_with("_INBOX.")) {
       request.kind = &request_kinds::publish;
       request.data = message.body;
@@ -217,6 +260,8 @@ class NatsProtocol final : public WireProtocol {
       if (json.contains("error")) response.text = text_member(json["error"], "description");
       if (!asked.mapped().subject.starts_with(api_prefix)) return response;
       response.events = events_in_info(json);
+      if (const auto deletion = deletion_in(asked.mapped()); deletion && !response.is_error)
+        response.events.push_back(*deletion);
       if (const auto missed = missed_in(asked.mapped(), json)) response.events.push_back(*missed);
       return response;
     }
@@ -242,6 +287,7 @@ class NatsProtocol final : public WireProtocol {
   MessageBuffer from_server_;
   bool is_new_ = true;
   std::string foreign_;
+  std::set<std::string> patterns_;
   std::map<std::string, NatsOperation> unanswered_;  // By the keys of the requests.
 };
 

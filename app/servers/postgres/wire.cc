@@ -239,6 +239,7 @@ class PostgresProtocol final : public WireProtocol {
     if (statements_.size() >= statements_max) statements_.clear();
     Statement& statement = statements_[take_string(body).substr(0, statement_bytes_max)];
     statement = {take_string(body).substr(0, statement_bytes_max)};
+    request_.prepared = statement.text;
     body = body.substr(0, statement_bytes_max);
     for (std::size_t at = 2; at + length_bytes <= body.size(); at += length_bytes)
       statement.types.push_back(load_be<std::uint32_t>(as_bytes(body).data() + at));

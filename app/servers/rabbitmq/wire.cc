@@ -4,12 +4,14 @@
 // The channels of a connection are independent, so responses are matched by key. An ack has no
 // response, and a publish has one only on a channel with confirms or transactions.
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
 
+#include "app/protocols/traffic_counter.h"
 #include "app/servers/rabbitmq/frames.h"
 #include "app/servers/rabbitmq/rabbitmq.h"
 
@@ -28,6 +30,7 @@ std::string method_name(AmqpMethod method) {
       {method_id(20, 41), "channel.close-ok"},
       {method_id(40, 10), "exchange.declare"},
       {method_id(50, 20), "queue.bind"},
+      {method_id(50, 30), "queue.purge"},
       {method_id(50, 40), "queue.delete"},
       {method_id(60, 30), "basic.cancel"},
       {method_id(85, 10), "confirm.select"},
@@ -128,6 +131,7 @@ class AmqpProtocol final : public WireProtocol {
     std::set<std::uint64_t> unacknowledged;
     std::vector<QueueEvent> in_transaction;
     std::optional<QueueEvent> declaration;  // It waits for its response.
+    std::vector<QueueEvent> deletions;      // Likewise.
     std::string last_queue;                 // An empty name stands for this queue.
     QueueEvent last_subscription{Kind::subscribed};
     std::map<std::string, QueueEvent> consumers;  // The key is the consumer tag.
@@ -180,8 +184,14 @@ class AmqpProtocol final : public WireProtocol {
       case channel_close:
         add_request(nullptr, "channel.close").events = close(command.channel, "channel.close");
         return;
+      case channel_close_ok:  // Publishes may have crossed the server's close.
+        count_refusal(command.channel);
+        refusals_.erase(command.channel);
+        return;
       case queue_declare: return read_declaration(channel, fields);
       case queue_bind: return read_binding(channel, fields);
+      case queue_purge:
+      case queue_delete: return read_deletion(command, channel, fields);
       case consume:
       case get: return read_subscription(command, channel, fields);
       case publish: return read_publish(command, channel, fields);
@@ -235,6 +245,19 @@ class AmqpProtocol final : public WireProtocol {
     request.events.push_back(event);
   }
 
+  void read_deletion(const AmqpCommand& command, Channel& channel, ParameterReader fields) {
+    fields.bytes(2);
+    QueueEvent event{Kind::deleted, fields.short_string(), method_name(command.method)};
+    if (event.name.empty()) event.name = channel.last_queue;
+    const std::uint64_t no_wait = command.method == AmqpMethod::queue_purge ? 1 : 4;
+    const bool waits = (fields.big_endian(1) & no_wait) == 0;
+
+    WireRequest& request = add_request(&request_kinds::ack, event.verb + " " + event.name,
+                                       waits ? key_of(command.channel) : "");
+    request.shape = event.verb;
+    (waits ? channel.deletions : request.events).push_back(event);
+  }
+
   void read_subscription(const AmqpCommand& command, Channel& channel, ParameterReader fields) {
     const bool is_get = command.method == AmqpMethod::get;
     fields.bytes(2);
@@ -247,6 +270,7 @@ class AmqpProtocol final : public WireProtocol {
     const bool waits = is_get || (flags & 8) == 0;
 
     channel.last_subscription = event;
+    if (traffic != nullptr) traffic->add_subscription(event.name);
     if (!tag.empty()) channel.consumers.insert_or_assign(tag, event);
     add_request(is_get ? &request_kinds::delivery : &request_kinds::subscribe,
                 event.verb + " " + event.name + (event.needs_no_ack ? " (auto-ack)" : ""),
@@ -339,6 +363,14 @@ class AmqpProtocol final : public WireProtocol {
     return events;
   }
 
+  /// Without confirms, only the reason for which a channel was closed shows a refused publish.
+  void count_refusal(std::uint16_t channel) {
+    std::string exchange;
+    if (traffic != nullptr && refusals_.contains(channel) &&
+        RE2::PartialMatch(refusals_[channel], "exchange '([^']+)'", &exchange))
+      traffic->refuse_all(exchange + "/", refusals_[channel]);
+  }
+
   /// Responds to each publish that the tag covers.
   void confirm(std::uint16_t channel, std::uint64_t tag, bool is_multiple, const std::string& text,
                bool is_error) {
@@ -362,6 +394,12 @@ class AmqpProtocol final : public WireProtocol {
         return responses_.push_back({.text = "queue.declare-ok",
                                      .is_pushed = true,
                                      .events = {*std::exchange(channel.declaration, {})}});
+      case queue_purge_ok:
+      case queue_delete_ok:
+        return responses_.push_back({.text = "OK",
+                                     .has_changed_data = fields.big_endian(4) > 0,
+                                     .key = key,
+                                     .events = std::exchange(channel.deletions, {})});
       case consume_ok:
         channel.consumers.emplace(fields.short_string(), channel.last_subscription);
         return responses_.push_back({.text = "basic.consume-ok", .key = key});
@@ -393,6 +431,9 @@ class AmqpProtocol final : public WireProtocol {
       case connection_close: {
         fields.bytes(2);
         const std::string reason = fields.short_string();
+        if (static_cast<AmqpMethod>(fields.big_endian(4)) == publish)
+          refusals_[command.channel] = reason;
+        count_refusal(command.channel);
         confirm(command.channel, 0, true, reason, true);
         return responses_.push_back({.text = reason,
                                      .is_error = true,
@@ -412,6 +453,12 @@ class AmqpProtocol final : public WireProtocol {
     const std::uint64_t tag = fields.big_endian(8);
     const bool is_redelivered = (fields.big_endian(1) & 1) != 0;
     if (!subscription.needs_no_ack) channel.unacknowledged.insert(tag);
+    if (traffic != nullptr) {
+      const std::string exchange = fields.short_string();
+      traffic->add_received(
+          exchange.empty() ? subscription.name : exchange + "/" + fields.short_string(),
+          subscription.name);
+    }
 
     const std::string verb = is_pushed ? "basic.deliver" : "basic.get";
     responses_.push_back(
@@ -431,6 +478,7 @@ class AmqpProtocol final : public WireProtocol {
   bool has_header_ = false;
   std::string foreign_;
   std::map<std::uint16_t, Channel> channels_;
+  std::map<std::uint16_t, std::string> refusals_;  // Of the channels that a publish has closed.
   std::vector<WireRequest> requests_;
   std::vector<WireResponse> responses_;
 };

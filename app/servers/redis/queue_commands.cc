@@ -99,6 +99,40 @@ void read_stream_request(WireRequest& request) {
                      .timeout = request.blocks ? blocking_time(block->front(), 1ms) : Duration{}});
 }
 
+/// Returns what the command deletes if it succeeds.
+std::vector<QueueEvent> deletions_in(const Command& command) {
+  using enum Deletion::Scope;
+  const std::string& name = command.front();
+  const auto word = [&](std::size_t index) { return index < command.size() ? command[index] : ""; };
+  const auto number = [&](std::size_t index) {
+    return integer_value<std::int64_t>(word(index)).value_or(0);
+  };
+  const std::string key = word(1);
+  std::vector<QueueEvent> events;
+  const auto add = [&](const std::string& queue, Deletion deletion = {}) -> QueueEvent& {
+    return events.emplace_back(
+        QueueEvent{.kind = Kind::deleted, .name = queue, .verb = name, .deletion = deletion});
+  };
+
+  if (is_among(command, {"FLUSHDB", "FLUSHALL"})) add("");
+  for (std::size_t index = 1; index < command.size(); ++index) {
+    if (is_among(command, {"DEL", "UNLINK"}) && !word(index).empty()) add(word(index));
+    if (is_among(command, {"XDEL", "XDELEX", "XACKDEL"}) && index > 1)
+      add(key, {named}).tag = key + " " + word(index);
+  }
+  if (name == "LREM") add(key, {named}).body = word(3);
+  if (name == "LTRIM") add(key, {outside, number(2), number(3)});
+  if (name == "XGROUP" && in_capitals(key) == "DELCONSUMER")
+    add(word(2), {held}).verb += " DELCONSUMER";
+  if (name != "XTRIM" && name != "XADD") return events;
+
+  const std::size_t limit = word(3) == "=" || word(3) == "~" ? 4 : 3;
+  if (in_capitals(word(2)) == "MINID") add(key, {earlier}).tag = key + " " + word(limit);
+  if (in_capitals(word(2)) == "MAXLEN")
+    add(key, number(limit) > 0 ? Deletion{outside, -number(limit), -1} : Deletion());
+  return events;
+}
+
 /// Requires: the command has a key.
 void read_command(WireRequest& request) {
   const Command& command = request.parts;
@@ -192,7 +226,8 @@ void RedisQueues::read_request(WireRequest& request) {
   const std::string name = command.front();
   if (name == "SELECT") database_ = integer_value<int>(command.back()).value_or(0);
   if (command.size() > 1) read_command(request);
-  for (QueueEvent& event : request.events) event.database = database_;
+  std::ranges::move(deletions_in(command), std::back_inserter(request.events));
+  for (QueueEvent& event : request.events) event.database = name == "FLUSHALL" ? -1 : database_;
 
   if (in_transaction_) std::ranges::move(request.events, std::back_inserter(*in_transaction_));
   if (in_transaction_) request.events.clear();

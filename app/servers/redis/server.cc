@@ -55,7 +55,7 @@ std::vector<Fix> redis_fixes() {
        "Celery pops for you, so record the open work elsewhere and enqueue it again on a timer, or "
        "use RabbitMQ.]"},
       {early_ack, input, "redis-early-ack",
-       "Send XACK, or remove the message from its processing list, only after its work is "
+       "Send XACK, delete the message or store your position only after the message's work is "
        "done[celery: (in Celery: task_acks_late=True)]."},
       {ack_of_failure, input, "redis-ack-after-failure",
        "After a failure, leave the message pending and claim it again with XAUTOCLAIM, or push it "

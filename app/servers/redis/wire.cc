@@ -1,11 +1,13 @@
 // Parses versions 2 and 3 of the Redis protocol (see "Redis serialization protocol specification").
 #include <fmt/format.h>
 #include <re2/re2.h>
+#include <algorithm>
 #include <deque>
 #include <optional>
 #include <utility>
 #include "app/servers/redis/queue_commands.h"
 #include "app/servers/redis/redis.h"
+#include "app/servers/redis/traffic.h"
 #include "base/random.h"
 #include "base/text.h"
 
@@ -25,7 +27,7 @@ class RedisProtocol final : public WireProtocol {
     while (const std::optional<std::vector<RedisWord>> words = next_value(from_client_)) {
       WireRequest& request = requests.emplace_back();
       if (!words->empty()) read_command(*words, request);
-      if (queues_ && !request.is_one_way) commands_.push_back(request.parts);
+      if (queues_ && !request.is_one_way) await_reply(request);
     }
     return requests;
   }
@@ -34,10 +36,17 @@ class RedisProtocol final : public WireProtocol {
     std::vector<WireResponse> responses;
     from_server_.add(bytes);
     while (!from_server_.unread().empty()) {
-      const char type = from_server_.unread().front();
+      const std::string_view unread = from_server_.unread();
+      const char type = unread.front();
       const std::optional<std::vector<RedisWord>> words = next_value(from_server_);
       if (!words) break;
-      if (type == '>' || is_of_subscription(*words)) continue;  // No request waits for these.
+      if (type == '>' || is_of_subscription(*words)) {  // No request waits for these.
+        if (traffic != nullptr) RedisTraffic::add_pushed(*words, *traffic);
+        continue;
+      }
+      if (traffic != nullptr)
+        counted_.add_reply(unread.substr(0, unread.size() - from_server_.unread().size()),
+                           *traffic);
 
       // Clients send CLIENT SETINFO to each server, and expect that those before 7.2 refuse it.
       const std::string text(words->empty() ? "" : words->front().text);
@@ -47,9 +56,16 @@ class RedisProtocol final : public WireProtocol {
           WireResponse{text, is_error, !is_error && !words->empty(), is_queued});
       if (commands_.empty()) continue;
 
-      const std::vector<std::string> command = std::move(commands_.front());
+      const auto [command, deletions] = std::move(commands_.front());
       commands_.pop_front();
       if (!is_error && !is_queued) response.events = RedisQueues::read_reply(command, *words);
+      // A transaction that returns what it deletes is a pop. The reply 0 counts deleted items.
+      const auto is_taken = [](const QueueEvent& one) {
+        return one.kind == QueueEvent::Kind::taken;
+      };
+      if (response.has_changed_data && (type != ':' || text != "0") &&
+          std::ranges::none_of(response.events, is_taken))
+        response.events.insert(response.events.end(), deletions.begin(), deletions.end());
       // Workers announce themselves with PUBLISH every few seconds, which stores nothing.
       if (!command.empty() && command.front() == "PUBLISH") response.has_changed_data = false;
     }
@@ -57,8 +73,24 @@ class RedisProtocol final : public WireProtocol {
   }
 
   std::string foreign_protocol() const override { return uses_tls_ ? "TLS" : ""; }
+  bool counts_requests() const override { return true; }
 
  private:
+  struct SentCommand {
+    std::vector<std::string> parts;
+    std::vector<QueueEvent> deletions{};  // They count only once the server has replied.
+  };
+
+  void await_reply(WireRequest& request) {
+    const auto is_deletion = [](const QueueEvent& one) {
+      return one.kind == QueueEvent::Kind::deleted;
+    };
+    commands_.push_back({request.parts});
+    std::ranges::copy_if(request.events, std::back_inserter(commands_.back().deletions),
+                         is_deletion);
+    std::erase_if(request.events, is_deletion);
+  }
+
   /// In version 2, what Pub/Sub sends has the form of any other reply.
   bool is_of_subscription(std::span<const RedisWord> words) const {
     return has_subscribed_ && words.size() > 1 &&
@@ -71,6 +103,7 @@ class RedisProtocol final : public WireProtocol {
     request.is_one_way = name.ends_with("SUBSCRIBE");
     has_subscribed_ = has_subscribed_ || request.is_one_way;
     if (!request.is_one_way) request.kind = kind_of(name);
+    if (traffic != nullptr) counted_.add_command(words, request.kind, *traffic);
     // The text of a script would hide its keys and arguments.
     for (const RedisWord& word : words.subspan(name == "EVAL" && words.size() > 1 ? 2 : 1)) {
       if (request.kind != nullptr) request.text += " " + std::string(word.text);
@@ -108,7 +141,8 @@ class RedisProtocol final : public WireProtocol {
   bool uses_tls_ = false;
   bool has_subscribed_ = false;
   std::optional<RedisQueues> queues_;
-  std::deque<std::vector<std::string>> commands_;  // With queues, those without a reply so far.
+  RedisTraffic counted_;
+  std::deque<SentCommand> commands_;  // With queues, those without a reply so far.
 };
 
 }  // namespace

@@ -80,6 +80,7 @@ class Choices:
     commit: str
     timer_ms: int  # of batches, retries, the sweeper and commits
     guarantee: str  # the one that is tested
+    habit: str = ""  # see habits.go. Only fixes.py chooses one
 
     def flaws(self):
         is_atomic = self.idempotent or self.commit == "transaction"
@@ -200,17 +201,22 @@ class Choices:
         ]
 
 
-def draw(source, flaws):
+def attempts(source):
+    """Yields random combinations, most of which are not possible."""
     # These are drawn first, so that values with few possible combinations are not rare.
+    first = {name: source.choice(VALUES[name]) for name in ("input", "write", "guarantee")}
+    if first["input"] == "http":
+        first |= {"read": "one", "start": "earliest", "work": "inline", "bad": "skip"}
+    for _ in range(20_000):
+        drawn = {name: source.choice(values) for name, values in VALUES.items()} | first
+        if drawn["work"] == "aggregate" or drawn["write"] in ("put", "update", "delete"):
+            drawn["guarantee"] = "last-value"
+        yield Choices(**drawn)
+
+
+def draw(source, flaws):
     while True:
-        first = {name: source.choice(VALUES[name]) for name in ("input", "write", "guarantee")}
-        if first["input"] == "http":
-            first |= {"read": "one", "start": "earliest", "work": "inline", "bad": "skip"}
-        for _ in range(20_000):
-            drawn = {name: source.choice(values) for name, values in VALUES.items()} | first
-            if drawn["work"] == "aggregate" or drawn["write"] in ("put", "update", "delete"):
-                drawn["guarantee"] = "last-value"
-            choices = Choices(**drawn)
+        for choices in attempts(source):
             if choices.is_possible() and choices.flaws() == flaws:
                 return choices
 

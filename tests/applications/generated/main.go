@@ -18,7 +18,7 @@ import (
 
 type Choices struct {
 	Read, Start, Work, Cache, Write, Errors, Bad, Commit string
-	Input, Extra                                         string
+	Input, Extra, Habit                                  string
 	Idempotent                                           bool
 	TimerMs                                              int `json:"timer_ms"`
 }
@@ -60,7 +60,7 @@ func consumerOptions(topic, start string) []kgo.Opt {
 	if start == "latest" {
 		offset = kgo.NewOffset().AtEnd()
 	}
-	return []kgo.Opt{brokers(), kgo.ConsumerGroup("reader-of-" + topic), kgo.ConsumeTopics(topic),
+	return []kgo.Opt{brokers(), kgo.ConsumerGroup(groupOf(topic)), kgo.ConsumeTopics(topic),
 		kgo.ConsumeResetOffset(offset), kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 		kgo.SessionTimeout(15 * time.Second), kgo.DisableAutoCommit()}
 }
@@ -134,6 +134,9 @@ var seen *Journal
 
 func handleUnlessSeen(order Order) {
 	if choices.Cache != "none" && seen.Has(order.ID) {
+		return
+	}
+	if choices.Habit == "marks first" && isMarked(order) {
 		return
 	}
 	if choices.Cache == "before" {
@@ -277,6 +280,12 @@ func main() {
 	startRecovery()
 
 	runTimingVariant()
+	if strings.HasPrefix(choices.Habit, "position") {
+		consumeFromPosition()
+	}
+	if strings.HasPrefix(choices.Habit, "event outbox") {
+		go relayOutbox()
+	}
 	if choices.Input == "http" {
 		serve()
 	}

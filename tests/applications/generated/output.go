@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	_ "github.com/lib/pq"
@@ -130,6 +131,9 @@ func write(orders []Order) error {
 		orders[index] = stamped(orders[index])
 	}
 	order := orders[0]
+	if strings.HasPrefix(choices.Habit, "event") {
+		return storeWithEvent(order)
+	}
 	message := map[string]any{"invoice": order, "at": time.Now().Format(time.RFC3339Nano)}
 	if writesWholeBatch() {
 		message = map[string]any{"count": len(orders), "invoices": orders}

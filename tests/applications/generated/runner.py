@@ -15,7 +15,7 @@ import statistics
 import subprocess
 
 from . import choices as of_kafka
-from . import timing
+from . import timing, two_flaws
 from .queues import choices as of_queues
 from .systems import choices as of_systems
 
@@ -26,6 +26,7 @@ FLAWS["systems"] = of_systems.FLAWS
 SCORES = ("right", "false alarm", "wrong held", "inconclusive")
 NO_SHORTCUTS = ("--no-batching", "--no-coalescing")
 CAUSES = ("right cause", "false cause", "no cause")
+BOTH = ("both at once", "both in turn", "not both")
 
 
 def build(broker):
@@ -89,14 +90,38 @@ def score_of(choices, result):
     return "inconclusive"
 
 
+def mistakes_in(result):
+    failure = result.get("failure", {})
+    return {one.get("mistake") for one in [failure, *failure.get("causes", [])]} - {"", None}
+
+
 def cause_of(choices, result, broker):
-    """Scores the mistake that a right failure names. Other results have no score."""
+    """Scores all mistakes that a right failure names. Other results have no score."""
     if not result.get("violated") or not choices.flaws():
         return ""
-    mistake = result["failure"].get("mistake")
-    if not mistake:
+    if not mistakes_in(result):
         return "no cause"
-    return "right cause" if mistake in FLAWS[broker][choices.flaws()[0]] else "false cause"
+    right = {mistake for flaw in choices.flaws() for mistake in FLAWS[broker][flaw]}
+    return "right cause" if mistakes_in(result) <= right else "false cause"
+
+
+def scored(program, choices, results, broker):
+    """Returns the result, the score of its causes, and for two flaws whether both are named.
+
+    A search ends at its first failure, whose faults may show only one flaw. The program then
+    follows the printed fix, and the next test must name the other flaw and no longer the first."""
+    result = result_of(program, choices, results)
+    cause = cause_of(choices, result, broker)
+    if len(choices.flaws()) < 2:
+        return result, cause, ""
+
+    named = [flaw for flaw in choices.flaws() if mistakes_in(result) & set(FLAWS[broker][flaw])]
+    if len(named) != 1:
+        return result, cause, "both at once" if named else "not both"
+    rest = two_flaws.cured(choices, named[0])
+    second = cause_of(rest, result_of(program, rest, results), broker)
+    both = "both in turn" if second == "right cause" else "not both"
+    return result, second if second == "false cause" else cause, both
 
 
 def main(arguments):
@@ -113,6 +138,9 @@ def main(arguments):
     parser.add_argument(
         "--misses", type=int, metavar="N", help="fail if more than N verdicts are not right"
     )
+    parser.add_argument(
+        "--two-flaws", type=int, default=0, metavar="N", help="N programs for Kafka have two flaws"
+    )
     options = parser.parse_args(arguments)
 
     built = build(options.broker)
@@ -127,19 +155,20 @@ def main(arguments):
             built.with_name(choices.arguments()[-1]).write_text(choices.project_file())
     else:
         programs = of_queues.sample(options.seed, options.count, options.broker)
+    programs = two_flaws.mixed_into(programs, options.seed, options.two_flaws)
     programs = [choices for choices in programs if choices.flaws() or not options.faulty]
 
     counts, runs_to_failure = collections.Counter(), []
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        tested = pool.map(lambda choices: result_of(program, choices, results), programs)
-        for choices, result in zip(programs, tested):
+        tested = pool.map(lambda one: scored(program, one, results, options.broker), programs)
+        for choices, (result, cause, both) in zip(programs, tested):
             score = score_of(choices, result)
             counts["faulty" if choices.flaws() else "correct", score] += 1
-            cause = cause_of(choices, result, options.broker)
-            counts[cause] += 1
+            counts.update((cause, both))
             if cause:
                 runs_to_failure.append(result["failure"].get("first_in_run", 0))
             truth = ", ".join(choices.flaws()) or "correct"
+            truth += f" ({both}): " * bool(both)
             seconds = result.get("wall_seconds", 0)
             print(
                 f"{score:<13}{cause:<12}{seconds:4.0f} s  {truth:<26}{choices.name()}", flush=True
@@ -150,10 +179,13 @@ def main(arguments):
     for truth in ("correct", "faulty"):
         print(f"{truth:<10}" + "".join(f"{counts[truth, score]:>14}" for score in SCORES))
     print("\nOf the failures: " + ", ".join(f"{counts[cause]} {cause}" for cause in CAUSES))
+    if options.two_flaws:
+        print("Of two flaws, it named: " + ", ".join(f"{counts[one]} {one}" for one in BOTH))
     if runs_to_failure:
         print(f"The median failure came in run {statistics.median(runs_to_failure):g}.")
     print(f"Each program's output is in {results}.")
     right = counts["correct", "right"] + counts["faulty", "right"]
+    misses = max(len(programs) - right, counts["not both"])
     is_wrong = counts["correct", "false alarm"] or counts["false cause"] or differing
-    has_new_miss = options.misses is not None and len(programs) - right > options.misses
+    has_new_miss = options.misses is not None and misses > options.misses
     return 1 if is_wrong or has_new_miss else 0

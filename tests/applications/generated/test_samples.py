@@ -25,3 +25,8 @@ def test_a_fixed_sample(broker, count):
 )
 def test_a_fresh_sample(broker, count):
     score(broker, count, "--seed", str(day_number()))
+
+
+@pytest.mark.nightly(every=3)
+def test_both_of_two_flaws_are_named():
+    score("kafka", 2, "--faulty", "--two-flaws", "1")

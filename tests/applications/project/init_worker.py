@@ -92,7 +92,7 @@ def consume():
         if MODE == "counts-skipped":
             tell_redis("HINCRBY", "statistics", "skipped", "1")
         if MODE == "unrouted" and "state" in order:
-            tell_redis("HSET", "latest", order["state"], json.dumps(order))
+            tell_redis("HSET", "latest", "order", json.dumps(order))
         if MODE == "unrouted" and list(order) == ["id"]:
             send("unrouted", order)
         if MODE == "by-id-cached":

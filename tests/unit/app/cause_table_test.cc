@@ -34,6 +34,11 @@ constexpr RowTest row_tests[] = {
     {"publish-not-sent", "received failed+publish+one_way committed",
      "received failed+publish committed"},
     {"no-offset", "skipped", "skipped ~received ended"},
+    {"deleted-unread", "committed+blind", "received committed"},
+    {"outage-after-commit", "received committed+offset outage / received committed written",
+     "received committed+offset outage"},
+    {"noted-early", "received marked+of_input ended / received marked+of_input written",
+     "received marked+of_input ended dropped+from_end / received marked+of_input written"},
     {"commit-outside", "received committed+offset / written+transactional committed",
      "received committed+offset+transactional / written+transactional committed"},
     {"abort", "received staged aborted", "received staged aborted received ended"},
@@ -256,6 +261,20 @@ TEST_CASE("fixes: a library is named only if the program has it") {
       CHECK(text_of(one, {}).find_first_of("[]") == std::string::npos);
     }
   }
+}
+
+TEST_CASE("table of causes: a record that was never written comes with what was in its way") {
+  CHECK_THAT(cause_in(Symptom::loss, "received+request committed failed").explanation.text,
+             Catch::Matchers::EndsWith("(its last attempt: step 7)"));
+}
+
+TEST_CASE("table of causes: two long steps differ in their ends") {
+  Steps run = steps_in("received failed ended+cut_short");
+  Steps baseline = steps_in("received written");
+  baseline[1].text = std::string(200, 'x');
+  run[1].text = baseline[1].text + " (not sent)";
+  CHECK_THAT(find_cause(Symptom::loss, run, baseline, {}).explanation.text,
+             Catch::Matchers::ContainsSubstring("(not sent)"));
 }
 
 }  // namespace faultline::harness

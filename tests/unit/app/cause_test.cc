@@ -1,6 +1,7 @@
 // Tests the cause that follows from the history of a record.
 #include "app/explain/follower.h"
 
+#include "app/explain/cause_groups.h"
 #include "app/servers/kafka/wire_log.h"
 #include "base/text.h"
 #include "catch2.h"
@@ -37,6 +38,11 @@ class TraceOf {
       ServerCall& refused = call("insert into invoices values ('id0000')");
       refused.has_taken_effect = refused.has_changed_data = false;
       refused.error = "deadlock detected";
+    }
+    if (word == "unanswered") {
+      ServerCall& lookup = call("select 1");
+      lookup.inputs.clear();
+      lookup.responded.reset();
     }
     if (word == "outage") trace.outages.push_back({now_, now_, "postgres-0"});
     if (word == "kill") {
@@ -154,6 +160,41 @@ TEST_CASE("attribution: writes without ids belong to the inputs that have their 
   // Two inputs have this word, and only one write.
   CHECK_FALSE(
       (attribution.is_for(baseline.calls[2], 2) || attribution.is_for(baseline.calls[2], 3)));
+}
+
+TEST_CASE("cause: one broken connection is no outage of its server") {
+  CHECK(
+      loss_in("fetch unanswered commit").text.ends_with("a request to postgres-0 got no response"));
+  CHECK(loss_in("fetch outage commit").text.ends_with("a fault disrupted postgres-0"));
+}
+
+TEST_CASE("cause: a fault after an early commit counts until the write is due") {
+  CHECK(mistake_in(loss_in("fetch commit outage", "fetch commit insert")) ==
+        Mistake::ack_of_failure);
+  CHECK(mistake_in(loss_in("fetch commit wait wait outage", "fetch commit insert")) ==
+        Mistake::none);
+}
+
+TEST_CASE("cause groups: each mistake has one group, and the largest comes first") {
+  const Fix early{Mistake::early_ack, {}, "early", ""};
+  const Fix overtaken{Mistake::ack_past_unfinished, {}, "overtaken", ""};
+  const Fix reset{Mistake::starts_at_end, {}, "reset", ""};
+  const Fix repeated{Mistake::reprocessed, {}, "repeated", ""};
+  const int commit = 0;
+  std::vector<Explanation> causes{{.text = "unknown"},
+                                  {.text = "same commit", .decisive = &commit},
+                                  {.text = "early", .fix = &early, .decisive = &commit},
+                                  {"overtaken", &overtaken}};
+  causes.insert(causes.end(), 4, Explanation{"reset", &reset});
+  const std::vector<Explanation> others{
+      {"reset", &reset}, {.row = "no fix"}, {"repeated", &repeated}};
+
+  std::vector<RecordGroup> groups = group_by_cause(causes, "lost");
+  add_other_mistakes(groups, group_by_cause(others, "wrong"));
+  std::string text;
+  for (const RecordGroup& group : groups)
+    text += std::to_string(group.records) + " " + group.cause.text + ", ";
+  CHECK(text == "4 reset, 3 early, 1 unknown, 1 repeated, ");
 }
 
 }  // namespace faultline::harness

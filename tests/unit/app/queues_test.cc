@@ -46,6 +46,18 @@ class QueueConversation {
     return letters;
   }
 
+  /// Returns an x for each message whose history has a commit.
+  std::string commits() const {
+    std::string letters;
+    for (std::int64_t index = 0; index < std::ssize(log.messages); ++index) {
+      const FedRecord source{{log.prefix + "in", index, false}, ""};
+      Steps steps;
+      log.add_steps(trace, {}, &source, steps);
+      letters += std::ranges::count(steps, Step::Action::committed, &Step::action) > 0 ? 'x' : '-';
+    }
+    return letters;
+  }
+
   AppTrace trace = trace_with(program_with(), {});
   QueueLog log;
 
@@ -202,6 +214,44 @@ TEST_CASE(
                 progress.delivered <= progress.queued);
     }
   }));
+}
+
+TEST_CASE("queues: each command of Redis that deletes a message is a step in its history") {
+  const auto after = [](std::string_view command, std::string_view reply = ":1\r\n") {
+    const bool is_list = command.starts_with('L');
+    QueueConversation with("redis", is_list ? "" : "in {}-0");
+    with.send(resp(is_list ? "LPOP in" : "XREAD STREAMS in 0") + resp(command));
+    with.receive("*-1\r\n" + std::string(reply));
+    return with.commits();
+  };
+  CHECK(after("XDEL in 1-0 3-0") == "x-x");
+  CHECK(after("XTRIM in MINID 2") == "x--");
+  CHECK(after("XTRIM in MAXLEN = 1") == "xx-");
+  CHECK(after("UNLINK other in") == "xxx");
+  CHECK(after("FLUSHALL", "+OK\r\n") == "xxx");
+  CHECK(after("LTRIM in 1 -1", "+OK\r\n") == "x--");
+  CHECK(after("LREM in 1 id0001") == "-x-");
+  CHECK(after("DEL other") == "---");
+  CHECK(after("XTRIM in MAXLEN ~ 1", ":0\r\n") == "---");
+  CHECK(after("XDEL in 1-0", "-READONLY\r\n") == "---");
+}
+
+TEST_CASE("queues: a purge of RabbitMQ deletes the messages that wait") {
+  QueueConversation with("rabbitmq");
+  with.send(amqp_consume(false));
+  with.receive(amqp_delivery(1, 0));
+  with.send(amqp_frame(1, "\0\x32\0\x1e\0\0\2in\0"s));
+  with.receive(amqp_frame(1, "\0\x32\0\x1f\0\0\0\2"s));
+  CHECK(with.commits() == "-xx");
+}
+
+TEST_CASE("queues: JetStream deletes one message, or all before it") {
+  for (const auto& [verb, commits] : {std::pair("MSG.DELETE", "--x"), {"PURGE", "xx-"}}) {
+    QueueConversation with("nats", "S {}");
+    with.send("SUB in 1\r\nPUB $JS.API.STREAM."s + verb + ".S _INBOX.1 9\r\n{\"seq\":3}\r\n");
+    with.receive("MSG _INBOX.1 2 2\r\n{}\r\n");
+    CHECK(with.commits() == commits);
+  }
 }
 
 }  // namespace faultline::harness

@@ -51,4 +51,29 @@ TEST_CASE("thread dump: a thread that is at the same line without the delay is n
   CHECK(waiting_stack(elsewhere, {}, "it").frames.empty());
 }
 
+TEST_CASE("thread dump: a file is not quoted if other code runs under its name") {
+  const ThreadDump dump =
+      dump_of({"Other code runs as app.py", "Thread 1:", R"(  File "app.py", line 2 in main)"});
+  CHECK_FALSE(dump.threads.at(0).at(0).is_own);
+}
+
+TEST_CASE("thread dump: a source that is newer than its build must still have the call") {
+  for (const bool is_newer : {false, true}) {
+    ThreadDump dump;
+    dump.threads.push_back({{"client.go", 1, "kgo.(*Client).Commit"},
+                            {"main.go", 5, "main.handle", "client.Commit(record)", true},
+                            {"main.go", 9, "main.main", "count++", true}});
+    disown_stale_frames(dump, [&](const std::string&) { return is_newer; });
+    CHECK(dump.threads[0][1].is_own);
+    CHECK(dump.threads[0][2].is_own != is_newer);
+  }
+}
+
+TEST_CASE("thread dump: the sender is blamed, and not the thread that waits for it") {
+  const ThreadDump held = dump_of(
+      {"Thread 1:", R"(  File "/usr/lib/python3.11/queue.py", line 9 in get)",
+       R"(  File "app.py", line 3 in work)", "Thread 2:", R"(  File "app.py", line 8 in main)"});
+  CHECK(waiting_stack(held, elsewhere, "it").frames.at(0).line == 8);
+}
+
 }  // namespace faultline::harness

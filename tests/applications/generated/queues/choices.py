@@ -78,6 +78,7 @@ class Choices:
     recovers: bool  # it claims pending entries of Redis, or empties its processing list
     timer_ms: int  # of that recovery, and AckWait
     guarantee: str  # the one that is tested
+    habit: str = ""  # a further mistake. Only fixes.py chooses one
 
     def flaws(self):
         applies = (

@@ -20,7 +20,7 @@ var choices struct {
 	System, Work, Ack, Write, Errors, Reconnect string
 	Failover                                    string
 	Idempotent, Confirms, Durable, Recovers     bool
-	Duty                                        string
+	Duty, Habit                                 string
 	Careless                                    bool
 	NumbersAttempts                             bool `json:"numbers_attempts"`
 	TimerMs                                     int  `json:"timer_ms"`
@@ -108,6 +108,9 @@ func handle(received message) {
 	}
 	var order struct{ ID string }
 	if json.Unmarshal([]byte(received.body), &order) != nil || order.ID == "" || !isEnabled {
+		if choices.Habit == "crashes at a bad message" {
+			log.Fatal("this is no order")
+		}
 		received.ack()
 		return
 	}
@@ -121,6 +124,8 @@ func handle(received message) {
 		case "requeue":
 			time.Sleep(time.Second)
 			received.requeue()
+			return
+		case "forget":
 			return
 		case "drop":
 			received.ack()

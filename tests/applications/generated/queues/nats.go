@@ -39,7 +39,11 @@ func (j *jetStream) publish(name, body string) error {
 	if !choices.Confirms {
 		return j.publisher.Publish(name, []byte(body))
 	}
-	_, err := j.Publish(background, name, []byte(body))
+	var options []jetstream.PublishOpt
+	if choices.Idempotent {
+		options = append(options, jetstream.WithMsgID(body))
+	}
+	_, err := j.Publish(background, name, []byte(body), options...)
 	if choices.Failover == "ignores" && errors.Is(err, jetstream.ErrNoStreamResponse) {
 		return nil
 	}
@@ -60,6 +64,14 @@ func (j *jetStream) consume(deliver func(message)) error {
 	settings := jetstream.ConsumerConfig{Durable: "billing", AckWait: timer()}
 	if choices.Ack == "none" {
 		settings = jetstream.ConsumerConfig{Durable: "billing", AckPolicy: jetstream.AckNonePolicy}
+	}
+	switch choices.Habit {
+	case "starts at the end":
+		settings = jetstream.ConsumerConfig{DeliverPolicy: jetstream.DeliverNewPolicy}
+	case "limits deliveries":
+		settings.MaxDeliver = 1
+	case "empties its queue":
+		j.connection.Request("$JS.API.STREAM.PURGE.ORDERS", nil, 5*time.Second)
 	}
 	consumer, err := j.CreateOrUpdateConsumer(background, "ORDERS", settings)
 	if err != nil {

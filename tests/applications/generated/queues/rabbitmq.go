@@ -35,6 +35,9 @@ func (r *rabbit) consume(deliver func(message)) error {
 	if _, err = channel.QueueDeclare("orders", choices.Durable, false, false, false, arguments); err != nil {
 		return err
 	}
+	if choices.Habit == "empties its queue" {
+		channel.QueuePurge("orders", false)
+	}
 	if err = channel.Qos(8, 0, false); err != nil {
 		return err
 	}

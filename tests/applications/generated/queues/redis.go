@@ -15,14 +15,19 @@ var background = context.Background()
 type redisQueue struct {
 	*redis.Client
 	recoverAt time.Time
+	position  string
 }
 
 func newRedis() queue {
 	options, _ := redis.ParseURL(os.Getenv("REDIS_URL"))
-	return &redisQueue{Client: redis.NewClient(options)}
+	return &redisQueue{Client: redis.NewClient(options), position: "0"}
 }
 
 func (r *redisQueue) publish(name, body string) error {
+	if choices.Idempotent {
+		const once = "if redis.call('SADD', KEYS[2], ARGV[1]) == 1 then redis.call('RPUSH', KEYS[1], ARGV[1]) end return 1"
+		return r.Eval(background, once, []string{name, "pushed"}, body).Err()
+	}
 	err := r.RPush(background, name, body).Err()
 	if choices.Failover == "ignores" && redis.HasErrorPrefix(err, "OOM") {
 		return nil
@@ -35,6 +40,14 @@ func (r *redisQueue) consume(deliver func(message)) error {
 	if choices.System == "stream" {
 		r.XGroupCreateMkStream(background, "orders", "billing", "0")
 		read = r.readStream
+	}
+	switch choices.Habit {
+	case "starts at the end":
+		r.XGroupSetID(background, "orders", "billing", "$")
+	case "empties its queue":
+		r.XTrimMaxLen(background, "orders", 0)
+	case "has no group":
+		read = r.readWithoutGroup
 	}
 	for {
 		for choices.Duty == "wake-up" && time.Now().Before(r.recoverAt) {
@@ -78,6 +91,19 @@ func (r *redisQueue) readStream(deliver func(message), recovers bool) (err error
 			ack = func() {}
 		}
 		deliver(message{string(body), ack, func() {}})
+	}
+	return err
+}
+
+// readWithoutGroup deletes an entry in place of an ack.
+func (r *redisQueue) readWithoutGroup(deliver func(message), _ bool) error {
+	streams, err := r.XRead(background, &redis.XReadArgs{Streams: []string{"orders", r.position},
+		Count: 1, Block: 10 * time.Second}).Result()
+	if err == nil {
+		entry := streams[0].Messages[0]
+		r.position = entry.ID
+		body, _ := json.Marshal(entry.Values)
+		deliver(message{string(body), func() { r.XDel(background, "orders", entry.ID) }, func() {}})
 	}
 	return err
 }

@@ -1,0 +1,244 @@
+#include "app/check/participation.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+
+#include "base/check.h"
+
+namespace faultline::harness {
+namespace {
+
+// With the delays between them, so many starts take over two minutes.
+constexpr std::int64_t fruitless_starts_max = 12;
+// A client may try an old request before it falls back to another one, or goes on without it.
+constexpr Duration fallback_time = 10s;
+
+/// Returns whether the key `unused` has this channel or service.
+bool is_unused(std::span<const TracedApp> applications, const std::string& name) {
+  const auto matches = [&](const std::string& item) {
+    std::string pattern = RE2::QuoteMeta(item);
+    RE2::GlobalReplace(&pattern, R"(\\\*)", ".*");
+    return RE2::FullMatch(name, pattern);
+  };
+  return std::ranges::any_of(applications, [&](const TracedApp& one) {
+    return std::ranges::any_of(one.expectation.program.unused, matches);
+  });
+}
+
+const ChannelTraffic& traffic_on(const ChannelName& name, const TracedApp& application) {
+  static const ChannelTraffic none;
+  const auto found = application.trace.traffic.channels.find(name);
+  return found == application.trace.traffic.channels.end() ? none : found->second;
+}
+
+bool keeps_ending(std::span<const TracedApp> applications, const TracedApp& own) {
+  const auto& [trace, expectation] = own;
+  const Program& program = expectation.program;
+  // pending() ends the run of a single program with output.
+  if (applications.size() == 1 && !trace.system->has_checks) return false;
+
+  // A service may exit until those that it needs have started, and until `prepare` has run.
+  const Time ready = trace.system->began.value_or(no_deadline);
+  const bool has_done_nothing = trace.rows.empty() && trace.ports.empty();
+  std::int64_t fruitless = 0;
+  for (const ProgramStart& start : trace.starts) {
+    if (!start.exit || start.began < trace.last_output()) continue;
+    if (start.has_crashed() && program.writes.empty() && start.ended >= ready) return true;
+    if (start.has_crashed() || (has_done_nothing && !is_unused(applications, program.name)))
+      ++fruitless;
+  }
+  return fruitless >= fruitless_starts_max * program.count;
+}
+
+bool needs_unsupported_request(const WireTrace& wire, const InputTrace& input) {
+  const bool has_moved_data = wire.client.last_transfer != Time{} || wire.traffic.has_written();
+  const Time input_began =
+      input.input.empty() ? input.input_ended.value_or(no_deadline) : input.input.front().written;
+  const auto is_needed = [&](const auto& entry) {
+    const UnsupportedRequest& one = entry.second;
+    if (one.moves_data) return one.last - one.first >= fallback_time;
+    return !has_moved_data && one.last - fallback_time >= std::max(one.first, input_began);
+  };
+  return !wire.interference.unreadable.empty() ||
+         std::ranges::any_of(wire.interference.unsupported, is_needed);
+}
+
+/// Counts the requests of the clients from which the attempts have taken an id.
+std::size_t requests_quoted_in(const WriteAttempts& attempts, const SystemTrace& system) {
+  const auto is_quoted = [&](const ClientRequest& one) {
+    return std::ranges::any_of(id_like_words(one.text + " " + one.body + " " + one.response),
+                               [&](const auto& word) { return attempts.words.contains(word); });
+  };
+  return static_cast<std::size_t>(std::ranges::count_if(system.requests, is_quoted));
+}
+
+bool is_made_for_each_record(const WriteAttempts& attempts, const TracedApp& own) {
+  const auto& [trace, expectation] = own;
+  const std::size_t records =
+      std::max<std::size_t>(trace.input.empty() ? trace.output.size() : trace.input.size(), 3);
+
+  // One attempt may have a batch of records, and a program may also retry one record for ever.
+  const std::size_t quoted =
+      std::max(attempts.inputs.size(), requests_quoted_in(attempts, *trace.system));
+  if (quoted > 0) return 2 * std::max(quoted, attempts.count) >= records;
+  if (4 * attempts.count < 3 * records) return false;
+
+  // The write of a timer goes on after the input. So does a retry, but then nothing is written.
+  const Time quiet = std::max(trace.last_input(), trace.last_output());
+  const bool ends_with_input =
+      trace.has_finished ||
+      trace.skipped.between(quiet, attempts.last) <= trace.skipped.between(quiet, trace.ended) / 2;
+  return ends_with_input || (trace.output.empty() && !trace.traffic.has_written());
+}
+
+struct ServedRequests {
+  std::size_t all = 0;
+  std::size_t writes = 0;
+};
+
+ServedRequests requests_to(const Program& service, std::span<const TracedApp> applications) {
+  ServedRequests served;
+  const NodeNames nodes = service.nodes();
+  for (const ClientRequest& one : applications.front().trace.system->requests) {
+    if (std::ranges::count(nodes, one.server) == 0) continue;
+    ++served.all;
+    if (!one.is_read) ++served.writes;
+  }
+  for (const TracedApp& caller : applications) {
+    const ChannelTraffic& calls = traffic_on({service.name}, caller);
+    served.all += calls.written + calls.queries + calls.refused;
+    served.writes += calls.written;
+  }
+  const auto is_request = [](const IoChannel& one) { return one.kind == IoChannel::Kind::http; };
+  if (std::ranges::any_of(service.reads, is_request)) ++served.all;
+  return served;
+}
+
+// A service that has other work may wait for rare messages, such as compensations. Then only an
+// unread channel on the same server suggests a mistake. Its own messages may be mere heartbeats.
+bool is_idle_consumer(std::span<const TracedApp> applications, const TracedApp& own) {
+  const Traffic& traffic = own.trace.traffic;
+  for (const auto& [name, channel] : traffic.channels) {
+    if (channel.received > channel.written) return false;
+  }
+
+  const bool reads_own = traffic.sum_of(&ChannelTraffic::received) > 0;
+  const ServedRequests served = requests_to(own.expectation.program, applications);
+  const bool has_other_work =
+      reads_own || served.writes > 0 || (served.all > 0 && traffic.has_written());
+  std::vector<ChannelName> idle = idle_channels_of(traffic, !reads_own && served.all == 0);
+  std::erase_if(idle, [&](const ChannelName& one) { return is_unused(applications, one.text()); });
+  if (idle.empty() || !has_other_work) return !idle.empty();
+
+  return std::ranges::any_of(unread_channels_in(applications), [&](const ChannelName& unread) {
+    const bool is_own_output = reads_own && traffic_on(unread, own).written > 0;
+    return !is_own_output && std::ranges::count(idle, unread.server, &ChannelName::server) > 0;
+  });
+}
+
+bool is_disconnected(std::span<const TracedApp> applications, const TracedApp& own) {
+  const auto& [trace, expectation] = own;
+  const bool has_taken_part = trace.traffic.has_written() || !trace.assertions.empty() ||
+                              trace.traffic.sum_of(&ChannelTraffic::received) > 0 ||
+                              requests_to(expectation.program, applications).all > 0;
+  if (has_taken_part || !idle_channels_of(trace.traffic, true).empty()) return false;
+
+  const auto is_of_server = [](const std::string& one) { return usual_server_at(one) != nullptr; };
+  if (!trace.interference.unsupported.empty() ||
+      std::ranges::any_of(trace.missing_addresses, is_of_server))
+    return true;
+  // A service that listens or polls may just have had nothing to do.
+  return trace.ports.empty() && trace.traffic.sum_of(&ChannelTraffic::queries) == 0 &&
+         (!trace.missing_addresses.empty() || !trace.last_server_error.empty() ||
+          !trace.error_lines.empty());
+}
+
+std::optional<Defect::Kind> inactivity_of(std::span<const TracedApp> applications,
+                                          const TracedApp& own) {
+  for (const auto& [name, request] : own.trace.interference.unsupported) {
+    if (request.moves_data) return Defect::Kind::unsupported;
+  }
+  if (!own.trace.output.empty() || is_unused(applications, own.expectation.program.name))
+    return std::nullopt;
+  if (own.trace.rows.empty() && own.trace.ports.empty() && own.trace.starts.front().exit &&
+      !own.trace.has_finished)
+    return Defect::Kind::keeps_ending;
+  if (is_idle_consumer(applications, own)) return Defect::Kind::idle_consumer;
+  if (is_disconnected(applications, own)) return Defect::Kind::disconnected;
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::vector<Defect> fatal_defects_in(std::span<const TracedApp> applications) {
+  const bool has_lost_service = std::ranges::any_of(
+      applications, [&](const TracedApp& one) { return keeps_ending(applications, one); });
+  std::vector<Defect> defects;
+  for (std::size_t index = 0; index < applications.size(); ++index) {
+    const TracedApp& own = applications[index];
+    // One service may crash for want of another, so all that are down are named.
+    const bool is_down = !own.trace.starts.empty() && own.trace.starts.back().has_crashed();
+    if (has_lost_service && (is_down || keeps_ending(applications, own))) {
+      defects.push_back({Defect::Kind::keeps_ending, index});
+    } else if (needs_unsupported_request(own.trace, own.trace)) {
+      defects.push_back({Defect::Kind::unsupported, index});
+    }
+  }
+  return defects;
+}
+
+std::vector<Defect> defects_in(std::span<const TracedApp> first,
+                               std::span<const TracedApp> second) {
+  ENSURE(first.size() == second.size());
+  // An error aborts its transaction, so the earliest refusal may have caused the later ones.
+  std::multimap<std::pair<Defect::Kind, Time>, Defect> ordered;
+  for (std::size_t index = 0; index < first.size(); ++index) {
+    const std::optional<Defect::Kind> kind = inactivity_of(first, first[index]);
+    if (kind && kind == inactivity_of(second, second[index]))
+      ordered.insert({{*kind, Time{}}, {*kind, index}});
+
+    const std::map<std::string, WriteAttempts>& again = second[index].trace.traffic.writes;
+    for (const auto& [key, attempts] : first[index].trace.traffic.writes) {
+      if (attempts.accepted > 0 || (again.contains(key) && again.at(key).accepted > 0)) continue;
+      const Defect defect{Defect::Kind::refused_write, index, key};
+      if (!is_unused(first, attempts.channel.text()) &&
+          is_made_for_each_record(attempts, first[index]))
+        ordered.insert({{defect.kind, attempts.first}, defect});
+    }
+  }
+
+  std::vector<Defect> defects;
+  for (const auto& [order, defect] : ordered) defects.push_back(defect);
+  return defects;
+}
+
+std::vector<ChannelName> idle_channels_of(const Traffic& traffic, bool with_notifications) {
+  std::vector<ChannelName> idle;
+  for (const auto& [name, channel] : traffic.channels) {
+    if (channel.reception == Reception::waiting ||
+        (with_notifications && channel.reception == Reception::listening))
+      idle.push_back(name);
+  }
+  return idle;
+}
+
+std::vector<ChannelName> unread_channels_in(std::span<const TracedApp> applications) {
+  std::set<ChannelName> unread;
+  for (const TracedApp& writer : applications) {
+    for (const auto& [name, channel] : writer.trace.traffic.channels) {
+      if (channel.has_messages && channel.written > 0) unread.insert(name);
+    }
+  }
+  for (const TracedApp& reader : applications) {
+    const Channels outputs = reader.expectation.program.outputs();
+    std::erase_if(unread, [&](const ChannelName& name) {
+      const ChannelTraffic& own = traffic_on(name, reader);
+      return own.received > 0 || (own.queries > 0 && own.written == 0) ||
+             has_item(outputs, name.text());
+    });
+  }
+  return {unread.begin(), unread.end()};
+}
+
+}  // namespace faultline::harness

@@ -1,0 +1,92 @@
+#include "app/project/compose_network.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <numeric>
+
+namespace faultline::harness {
+namespace {
+
+constexpr const char* docker_host_names =
+    R"(((?:host|gateway)\.(?:docker|containers)\.internal|docker\.for\.\w+\.localhost))";
+
+/// Returns its command, its variables as NAME=VALUE, and the files that it mounts for its start.
+std::string server_configuration(const ComposeService& server, const ReadFile& read) {
+  std::string text = server.entrypoint + server.command + "\n";
+  for (const auto& [name, value] : server.values) text += name + "=" + value + "\n";
+  for (const auto& [target, source] : server.mounts) {
+    if (source.has_extension() && source.extension() != ".sql")
+      text += read(source).value_or("") + "\n";
+  }
+  RE2::GlobalReplace(&text, R"((?m)^\s*#.*)", "");
+  return text;
+}
+
+/// A service is often named like its user or its program, so the host alone is no evidence. It has
+/// to follow a setting that names a primary or a peer.
+bool names_as_peer(const std::string& configuration, const ComposeService& other) {
+  return std::ranges::any_of(other.hosts, [&](const std::string& host) {
+    const RE2 setting(
+        R"((?i)(?:replicaof|slaveof|sentinel monitor|pg_basebackup|primary_conninfo|routes?|gcomm|)"
+        R"((?:master|primary)_(?:host|url)|replicate_from|nodes|node_name|seed_hosts|_servers|)"
+        R"(join_cluster|cluster_with)\b(?:.*[^\w.-])?)" +
+            RE2::QuoteMeta(host) + R"((?:[^\w.:-]|:\d))",
+        RE2::Latin1);
+    return RE2::PartialMatch(configuration, setting);
+  });
+}
+
+/// Returns a setting that all members of a cluster have alike, or an empty text.
+std::string cluster_setting_in(const std::string& configuration) {
+  static const RE2 setting(R"((replSet[ =]+[\w-]+|cluster-enabled yes|http://\S*\{\d+\.\.\.\d+\}))",
+                           RE2::Latin1);
+  std::string found;
+  RE2::PartialMatch(configuration, setting, &found);
+  return found;
+}
+
+}  // namespace
+
+bool is_docker_host(const std::string& name) { return RE2::FullMatch(name, docker_host_names); }
+
+std::string settings_text_of(const ComposeService& service) {
+  std::string text = " " + service.entrypoint + service.command;
+  for (const auto& [name, value] : service.values) text += value + " ";
+  return text;
+}
+
+std::set<std::string> docker_hosts_in(const ComposeProject& project) {
+  std::set<std::string> names;
+  for (const ComposeService& service : project.services) {
+    names.insert(service.docker_hosts.begin(), service.docker_hosts.end());
+    const std::string text = settings_text_of(service);
+    re2::StringPiece rest(text);
+    for (std::string name; RE2::FindAndConsume(&rest, docker_host_names, &name);)
+      names.insert(name);
+  }
+  return names;
+}
+
+std::vector<std::size_t> cluster_leaders(std::span<const ComposeService* const> servers,
+                                         const ReadFile& read) {
+  std::vector<std::string> texts;
+  for (const ComposeService* server : servers) texts.push_back(server_configuration(*server, read));
+  std::vector<std::size_t> leaders(servers.size());
+  std::iota(leaders.begin(), leaders.end(), std::size_t{0});
+
+  // The later servers join first, so that the first of equal peers leads.
+  for (std::size_t own = servers.size(); own-- > 0;) {
+    const std::string shared = cluster_setting_in(texts[own]);
+    for (std::size_t other = servers.size(); other-- > 0;) {
+      const bool is_alike = !shared.empty() && shared == cluster_setting_in(texts[other]);
+      if (!is_alike && !names_as_peer(texts[own], *servers[other])) continue;
+      const std::size_t from = leaders[own];
+      const std::size_t to = leaders[other];
+      std::ranges::replace(leaders, from, to);
+    }
+  }
+  return leaders;
+}
+
+}  // namespace faultline::harness

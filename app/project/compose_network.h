@@ -1,0 +1,25 @@
+// Says how the services of a Compose file refer to each other: by which addresses, and which
+// servers form one cluster. Pure.
+#pragma once
+
+#include <span>
+
+#include "app/project/compose.h"
+
+namespace faultline::harness {
+
+/// Returns whether Docker or Podman gives this name to the machine that publishes the ports.
+bool is_docker_host(const std::string& name);
+
+/// Returns the names for that machine with which any service is configured.
+std::set<std::string> docker_hosts_in(const ComposeProject& project);
+
+/// Returns its command and the values of its variables, as one text.
+std::string settings_text_of(const ComposeService& service);
+
+/// `servers` are of one kind. Returns for each the index of the one that stands for its cluster,
+/// which is the primary if there is one. A server that is alone has its own index.
+std::vector<std::size_t> cluster_leaders(std::span<const ComposeService* const> servers,
+                                         const ReadFile& read);
+
+}  // namespace faultline::harness
