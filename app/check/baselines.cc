@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "app/check/pending.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 namespace {
@@ -11,16 +12,18 @@ constexpr Duration holding_time_min = 400ms;
 
 /// Returns the time at which the program got its first record. Before that time, the program is
 /// only starting up.
-Time first_delivery_in(const AppTrace& trace) {
-  return trace.client.first_delivery.value_or(trace.began);
+Time first_delivery_in(TraceView<const RunTrace, const WireTrace> trace) {
+  return trace.wire().client.first_delivery.value_or(trace.run().began);
 }
 
 /// Returns whether the program's pause at the end is at most twice its longest earlier pause.
-bool is_still_writing(const AppTrace& trace) {
+bool is_still_writing(TraceView<const RunTrace, const OutputTrace> trace) {
   Duration longest = 1s;
-  for (std::size_t i = 1; i < trace.output_times.size(); ++i)
-    longest = std::max(longest, trace.output_times[i] - trace.output_times[i - 1]);
-  return trace.skipped.between(trace.last_output(), trace.ended) <= 2 * longest;
+  for (std::size_t i = 1; i < trace.outputs().output_times.size(); ++i)
+    longest =
+        std::max(longest, trace.outputs().output_times[i] - trace.outputs().output_times[i - 1]);
+  return trace.run().skipped.between(trace.outputs().last_output(), trace.run().ended) <=
+         2 * longest;
 }
 
 }  // namespace
@@ -90,16 +93,18 @@ Expectation expect_again(Expectation before, const AppTrace& baseline) {
   return next;
 }
 
-void choose_comparisons(const Program& program, AppTrace& first, AppTrace& second) {
+void choose_comparisons(const Program& program, OutputTrace& first,
+                        TraceView<OutputTrace, const InputTrace> second) {
   std::set<std::string_view> inputs;
-  for (const FedRecord& input : second.input) inputs.insert(input.value);
-  const Identity identity = with_comparisons(
-      second.identity, program, {first.written, second.written, inputs.size(), first.generated});
+  for (const FedRecord& input : second.inputs().input) inputs.insert(input.value);
+  const Identity identity =
+      with_comparisons(second.outputs().identity, program,
+                       {first.written, second.outputs().written, inputs.size(), first.generated});
   first.identify_anew(identity);
-  second.identify_anew(identity);
+  second.outputs().identify_anew(identity);
 }
 
-void drop_chance_duplicates(AppTrace& first, AppTrace& second) {
+void drop_chance_duplicates(OutputTrace& first, OutputTrace& second) {
   using Name = std::tuple<std::string, std::string, std::string>;
   for (const auto& [own, other] : {std::pair(&first, &second), {&second, &first}}) {
     std::map<Name, std::size_t> copies_left;
@@ -135,7 +140,7 @@ void drop_chance_duplicates(AppTrace& first, AppTrace& second) {
   }
 }
 
-void add_idle_rows(const AppTrace& longer, AppTrace& baseline) {
+void add_idle_rows(const AppTrace& longer, WireTrace& baseline) {
   for (auto [name, row] : longer.rows) {
     if (row.times().empty() || row.times().back() <= longer.last_activity()) continue;
     const Time first = *std::ranges::upper_bound(row.times(), longer.last_activity());
@@ -144,7 +149,7 @@ void add_idle_rows(const AppTrace& longer, AppTrace& baseline) {
   }
 }
 
-std::set<std::size_t> inputs_with_output(const AppTrace& trace) {
+std::set<std::size_t> inputs_with_output(const OutputTrace& trace) {
   std::set<std::size_t> inputs;
   for (const WrittenRecord& record : trace.written) {
     // A printed line that is not selected as output may still quote an input.
@@ -156,15 +161,15 @@ std::set<std::size_t> inputs_with_output(const AppTrace& trace) {
   return inputs;
 }
 
-std::set<std::size_t> inputs_without_output(const AppTrace& trace) {
-  const std::set<std::size_t> found = inputs_with_output(trace);
+std::set<std::size_t> inputs_without_output(TraceView<const InputTrace, const OutputTrace> trace) {
+  const std::set<std::size_t> found = inputs_with_output(trace.outputs());
   if (found.empty()) return {};
 
   std::set<std::size_t> inputs;
-  for (const FedRecord& record : trace.input) {
+  for (const FedRecord& record : trace.inputs().input) {
     for (const std::size_t input : record.inputs) {
-      if (trace.identity.input_ids().has_id(input) && !found.contains(input) &&
-          !trace.requests.unconfirmed.contains(input))
+      if (trace.outputs().identity.input_ids().has_id(input) && !found.contains(input) &&
+          !trace.inputs().requests.unconfirmed.contains(input))
         inputs.insert(input);
     }
   }

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "app/trace/expectation.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
@@ -17,16 +18,17 @@ std::size_t largest_batch_in(const AppTrace& baseline);
 Expectation expect_again(Expectation before, const AppTrace& baseline);
 
 /// Chooses how the records of two baselines are compared, and applies that to both.
-void choose_comparisons(const Program& program, AppTrace& first, AppTrace& second);
+void choose_comparisons(const Program& program, OutputTrace& first,
+                        TraceView<OutputTrace, const InputTrace> second);
 
 /// A timer may deliver input again without any fault, which at-least-once allows. So this drops the
 /// copies of a record that only one of two baselines has.
-void drop_chance_duplicates(AppTrace& first, AppTrace& second);
+void drop_chance_duplicates(OutputTrace& first, OutputTrace& second);
 
 /// Returns the inputs whose ids are in the output.
-std::set<std::size_t> inputs_with_output(const AppTrace& trace);
+std::set<std::size_t> inputs_with_output(const OutputTrace& trace);
 /// Returns the inputs that have an id, but no output. Empty if the output has no ids at all.
-std::set<std::size_t> inputs_without_output(const AppTrace& trace);
+std::set<std::size_t> inputs_without_output(TraceView<const InputTrace, const OutputTrace> trace);
 
 /// Returns the expectation for input with transactions or gaps, from the baseline for that input
 /// and the expectation for plain input. If the two outputs differ for no other reason than a
@@ -35,6 +37,6 @@ Expectation expect_of_irregular_input(const Expectation& plain, const AppTrace& 
 
 /// Adds the rows that a program sends only after some idle time, such as a slow heartbeat. Only the
 /// first baseline waits long enough for them.
-void add_idle_rows(const AppTrace& longer, AppTrace& baseline);
+void add_idle_rows(const AppTrace& longer, WireTrace& baseline);
 
 }  // namespace faultline::harness

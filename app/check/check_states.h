@@ -51,7 +51,7 @@ enum class FaultExposure : std::uint8_t {
 struct CheckExecution {
   CheckOutcome outcome = CheckOutcome::holds;
   bool is_sample = false;   // It has run before the end, because it must always hold.
-  bool may_repeat = false;  // It must always hold, and the services have stood still.
+  bool may_repeat = false;  // It must always hold, and the services have was paused.
   FaultExposure exposure = FaultExposure::none;
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "app/check/time_skip.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 namespace {
@@ -12,15 +13,16 @@ constexpr std::int64_t timeout_per_rest = 3;
 
 }  // namespace
 
-Duration timer_rest(const AppTrace& trace, const Expectation& expectation, Time moved, Time now) {
+Duration timer_rest(TraceView<const RunTrace, const ProcessTrace, const WireTrace> trace,
+                    const Expectation& expectation, Time moved, Time now) {
   const WaitLimits& limits = expectation.limits;
-  for (const ProgramStart& start : trace.starts) {
+  for (const ProgramStart& start : trace.processes().starts) {
     if (start.ended) continue;
     // A process that shuts down has a deadline.
     if (start.terminated || now < start.began + limits.silent_start) return {};
   }
 
-  if (!trace.retries.allows_rest(now)) return {};
+  if (!trace.wire().retries.allows_rest(now)) return {};
 
   const Duration silence = now - moved - limits.silent_work;
   const Duration rest = std::min(

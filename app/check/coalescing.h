@@ -14,6 +14,7 @@
 #pragma once
 
 #include "app/trace/expectation.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
@@ -25,6 +26,7 @@ inline constexpr Duration rest_max = 2s;
 
 /// Returns how long a rest that begins now may last, or zero. `moved` is when a record last moved,
 /// or a process or a fault began or ended.
-Duration timer_rest(const AppTrace& trace, const Expectation& expectation, Time moved, Time now);
+Duration timer_rest(TraceView<const RunTrace, const ProcessTrace, const WireTrace> trace,
+                    const Expectation& expectation, Time moved, Time now);
 
 }  // namespace faultline::harness

@@ -53,7 +53,7 @@ bool is_for_work(const ServerCall& call) {
 }
 
 /// Returns the calls without a response, or with an error that the baseline does not have.
-std::vector<const ServerCall*> failed_calls(const AppTrace& control, const AppTrace& baseline) {
+std::vector<const ServerCall*> failed_calls(const WireTrace& control, const WireTrace& baseline) {
   std::set<std::string_view> usual{""};
   for (const ServerCall& call : baseline.calls) usual.insert(call.error);
   std::vector<const ServerCall*> failed;
@@ -65,7 +65,7 @@ std::vector<const ServerCall*> failed_calls(const AppTrace& control, const AppTr
 }
 
 /// A call may have no id, so a repetition shows only in the number of such calls that succeed.
-bool was_repeated(const ServerCall& failed, const AppTrace& control, const AppTrace& baseline) {
+bool was_repeated(const ServerCall& failed, const WireTrace& control, const WireTrace& baseline) {
   const auto is_same = [&](const ServerCall& call) {
     return call.inputs == failed.inputs && call.kind == failed.kind && call.error.empty() &&
            call.responded && statement_of(call) == statement_of(failed);

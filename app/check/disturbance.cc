@@ -1,5 +1,6 @@
 #include "app/check/disturbance.h"
 #include "app/check/baselines.h"
+#include "app/trace/trace_view.h"
 
 #include <algorithm>
 
@@ -8,30 +9,33 @@ namespace {
 
 using checkers::OutputRecord;
 
-const FedRecord* bad_input_in(const AppTrace& trace) {
-  const std::optional<std::size_t> bad = trace.disturbance.bad_input;
-  const auto found = std::ranges::find_if(
-      trace.input, [&](const FedRecord& one) { return bad && one.inputs == std::vector{*bad}; });
-  return found == trace.input.end() ? nullptr : &*found;
+const FedRecord* bad_input_in(TraceView<const RunTrace, const InputTrace> trace) {
+  const std::optional<std::size_t> bad = trace.run().disturbance.bad_input;
+  const auto found = std::ranges::find_if(trace.inputs().input, [&](const FedRecord& one) {
+    return bad && one.inputs == std::vector{*bad};
+  });
+  return found == trace.inputs().input.end() ? nullptr : &*found;
 }
 
 }  // namespace
 
-bool has_no_output_after_bad_input(const AppTrace& trace) {
+bool has_no_output_after_bad_input(
+    TraceView<const RunTrace, const InputTrace, const OutputTrace> trace) {
   const FedRecord* bad = bad_input_in(trace);
   if (bad == nullptr) return false;
 
-  const std::set<std::size_t> with_output = inputs_with_output(trace);
-  return std::ranges::none_of(trace.input, [&](const FedRecord& one) {
+  const std::set<std::size_t> with_output = inputs_with_output(trace.outputs());
+  return std::ranges::none_of(trace.inputs().input, [&](const FedRecord& one) {
     return one.receipt.queue == bad->receipt.queue &&
            one.receipt.position > bad->receipt.position && !one.inputs.empty() &&
            with_output.contains(one.inputs.front());
   });
 }
 
-bool has_kept_bad_input(const AppTrace& trace, const Program& program) {
-  return std::ranges::any_of(trace.output, [&](const OutputRecord& record) {
-    return std::ranges::count(record.inputs, trace.disturbance.bad_input) > 0 &&
+bool has_kept_bad_input(TraceView<const RunTrace, const OutputTrace> trace,
+                        const Program& program) {
+  return std::ranges::any_of(trace.outputs().output, [&](const OutputRecord& record) {
+    return std::ranges::count(record.inputs, trace.run().disturbance.bad_input) > 0 &&
            has_item(program.dead_letter, record.topic);
   });
 }

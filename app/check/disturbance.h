@@ -7,14 +7,16 @@
 #pragma once
 
 #include "app/check/mismatch.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
 /// Returns whether there is a bad input, and no later input of its queue has output.
-bool has_no_output_after_bad_input(const AppTrace& trace);
+bool has_no_output_after_bad_input(
+    TraceView<const RunTrace, const InputTrace, const OutputTrace> trace);
 
 /// Returns whether a declared dead letter has the id of the bad input.
-bool has_kept_bad_input(const AppTrace& trace, const Program& program);
+bool has_kept_bad_input(TraceView<const RunTrace, const OutputTrace> trace, const Program& program);
 
 class DisturbedRun {
  public:

@@ -1,4 +1,5 @@
 #include "app/check/holds.h"
+#include "app/trace/trace_view.h"
 
 #include <algorithm>
 
@@ -15,21 +16,23 @@ struct Passage {
   const FedRecord* input = nullptr;
 };
 
-std::vector<Passage> passages_in(const AppTrace& trace, Period period) {
+std::vector<Passage> passages_in(TraceView<const InputTrace, const OutputTrace> trace,
+                                 Period period) {
   std::map<std::size_t, const FedRecord*> fed;
-  for (const FedRecord& record : trace.input) {
+  for (const FedRecord& record : trace.inputs().input) {
     for (const std::size_t input : record.inputs) fed.try_emplace(input, &record);
   }
 
   std::vector<Passage> passages;
   std::set<std::pair<std::string_view, std::string_view>> seen;
-  for (std::size_t index = 0; index < trace.output.size(); ++index) {
-    const checkers::OutputRecord& record = trace.output[index];
+  for (std::size_t index = 0; index < trace.outputs().output.size(); ++index) {
+    const checkers::OutputRecord& record = trace.outputs().output[index];
     if (!seen.emplace(record.topic, record.id).second ||
-        !period.contains(trace.output_times[index]))
+        !period.contains(trace.outputs().output_times[index]))
       continue;
     const auto input = record.inputs.empty() ? fed.end() : fed.find(record.inputs.back());
-    passages.push_back({trace.output_times[index], input == fed.end() ? nullptr : input->second});
+    passages.push_back(
+        {trace.outputs().output_times[index], input == fed.end() ? nullptr : input->second});
   }
   return passages;
 }

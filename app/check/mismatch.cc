@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 #include <algorithm>
 #include "app/records/json.h"
+#include "app/trace/trace_view.h"
 #include "base/check.h"
 #include "base/text.h"
 
@@ -17,7 +18,7 @@ constexpr std::size_t candidates_max = 16;
 
 /// Returns whether an earlier process has written the record to a server, and this one has not had
 /// it published again. An idempotent producer confirms such a record, and rightly adds no copy.
-bool was_known_to(std::size_t start, const std::string& id, const AppTrace& trace) {
+bool was_known_to(std::size_t start, const std::string& id, const WireTrace& trace) {
   const RE2 word(R"((^|\W))" + RE2::QuoteMeta(id) + R"((\W|$))", RE2::Latin1);
   bool was_written = false;
   for (const ServerCall& call : trace.calls) {
@@ -33,14 +34,15 @@ bool was_known_to(std::size_t start, const std::string& id, const AppTrace& trac
 
 /// A record is expected once for each process that has confirmed it, because a restarted producer
 /// would otherwise hide its loss. A confirmation does not name a topic.
-std::vector<OutputRecord> confirmed_records(const AppTrace& trace, const Expectation& expectation) {
+std::vector<OutputRecord> confirmed_records(TraceView<const ProcessTrace, const WireTrace> trace,
+                                            const Expectation& expectation) {
   std::map<std::string_view, const OutputRecord*> known;
   for (const OutputRecord& record : expectation.records) known.emplace(record.id, &record);
 
   std::vector<OutputRecord> required;
   std::set<std::string_view> ids;
-  for (const auto& [start, id] : trace.confirmed) {
-    if (!ids.insert(id).second && was_known_to(start, id, trace)) continue;
+  for (const auto& [start, id] : trace.processes().confirmed) {
+    if (!ids.insert(id).second && was_known_to(start, id, trace.wire())) continue;
     const auto found = known.find(id);
     required.push_back(found == known.end()
                            ? OutputRecord{/*topic=*/"", /*key=*/"", id, id}
@@ -51,20 +53,22 @@ std::vector<OutputRecord> confirmed_records(const AppTrace& trace, const Expecta
 
 /// Returns the confirmed records that appear after a later record with the same key. A record that
 /// was confirmed only after a restart has no ordering guarantee.
-std::vector<std::size_t> confirmed_out_of_order(const AppTrace& trace,
-                                                const Expectation& expectation) {
+std::vector<std::size_t> confirmed_out_of_order(
+    TraceView<const ProcessTrace, const OutputTrace> trace, const Expectation& expectation) {
   std::set<std::string_view> ids;
-  for (const auto& [start, id] : trace.confirmed) {
-    if (start == trace.confirmed.begin()->first) ids.insert(id);
+  for (const auto& [start, id] : trace.processes().confirmed) {
+    if (start == trace.processes().confirmed.begin()->first) ids.insert(id);
   }
   std::vector<OutputRecord> in_order = expectation.records;
   std::erase_if(in_order, [&](const OutputRecord& record) { return !ids.contains(record.id); });
-  return compare_output({Guarantee::at_least_once, true, in_order, in_order}, trace.output)
+  return compare_output({Guarantee::at_least_once, true, in_order, in_order},
+                        trace.outputs().output)
       .reordered;
 }
 
 // A restarted producer begins again with its first record, so each process may write each record.
-checkers::OutputDifference compare_confirmed(const AppTrace& trace, const Expectation& expectation,
+checkers::OutputDifference compare_confirmed(TraceView<const ProcessTrace, const OutputTrace> trace,
+                                             const Expectation& expectation,
                                              const std::vector<OutputRecord>& required) {
   const Program& program = expectation.program;
   std::map<std::string_view, std::size_t> copies;
@@ -74,14 +78,15 @@ checkers::OutputDifference compare_confirmed(const AppTrace& trace, const Expect
   std::size_t most_copies = 1;
   for (const auto& [id, count] : copies) most_copies = std::max(most_copies, count);
   std::vector<OutputRecord> written;
-  for (const OutputRecord& record : trace.output) {
+  for (const OutputRecord& record : trace.outputs().output) {
     written.push_back({"", "", record.id});
     copies.try_emplace(record.id, most_copies);
   }
 
   const std::size_t instances =
-      std::min(trace.starts.size(), static_cast<std::size_t>(program.count));
-  const std::size_t restarts = program.reads.empty() ? trace.starts.size() - instances : 0;
+      std::min(trace.processes().starts.size(), static_cast<std::size_t>(program.count));
+  const std::size_t restarts =
+      program.reads.empty() ? trace.processes().starts.size() - instances : 0;
   std::vector<OutputRecord> permitted;
   for (const auto& [id, count] : copies)
     permitted.insert(permitted.end(), count * (1 + restarts), {"", "", std::string(id)});
@@ -106,7 +111,7 @@ bool may_replace(const Mismatch& absent, const OutputRecord& written,
 
 /// Turns each absent record that has a replacement into a changed one. Returns the replacements.
 std::set<const OutputRecord*> find_replacements(std::vector<Mismatch>& absent,
-                                                const AppTrace& trace,
+                                                const OutputTrace& trace,
                                                 std::span<const std::size_t> unexpected) {
   std::map<std::pair<std::string_view, std::vector<std::size_t>>, std::vector<const OutputRecord*>>
       by_origin;
@@ -168,7 +173,9 @@ std::set<std::string> changed_members(const OutputRecord& expected, const Output
   return members.empty() ? std::set{std::string(whole_value)} : members;
 }
 
-std::vector<Mismatch> mismatches_of(const AppTrace& trace, const Expectation& expectation) {
+std::vector<Mismatch> mismatches_of(
+    TraceView<const ProcessTrace, const OutputTrace, const WireTrace> trace,
+    const Expectation& expectation) {
   const Program& program = expectation.program;
   const bool confirms = !program.confirms.empty();
   const std::vector<OutputRecord> confirmed =
@@ -178,20 +185,21 @@ std::vector<Mismatch> mismatches_of(const AppTrace& trace, const Expectation& ex
       confirms
           ? compare_confirmed(trace, expectation, required_records)
           : compare_output({program.guarantee, program.ordered, required_records, required_records},
-                           trace.output);
+                           trace.outputs().output);
 
   std::vector<Mismatch> all;
   for (const std::size_t index : records.lost)
     all.push_back({Mismatch::Kind::absent, required_records[index]});
   const std::set<const OutputRecord*> replacements =
-      find_replacements(all, trace, records.unexpected);
+      find_replacements(all, trace.outputs(), records.unexpected);
 
   // A changed record keeps the place of the one that it replaces.
   if (program.ordered && !confirms && !replacements.empty()) {
-    std::vector<OutputRecord> as_expected = trace.output;
+    std::vector<OutputRecord> as_expected = trace.outputs().output;
     for (const Mismatch& one : all) {
       if (one.written != nullptr)
-        as_expected[static_cast<std::size_t>(one.written - trace.output.data())] = *one.expected;
+        as_expected[static_cast<std::size_t>(one.written - trace.outputs().output.data())] =
+            *one.expected;
     }
     records.reordered =
         compare_output({program.guarantee, true, required_records, required_records}, as_expected)
@@ -204,7 +212,7 @@ std::vector<Mismatch> mismatches_of(const AppTrace& trace, const Expectation& ex
     last_of_key[{required_records[index].topic, required_records[index].key}] =
         &required_records[index];
   for (const std::size_t index : records.wrong_last) {
-    const OutputRecord& written = trace.output[index];
+    const OutputRecord& written = trace.outputs().output[index];
     const OutputRecord& expected = *last_of_key.at({written.topic, written.key});
     all.push_back(
         {Mismatch::Kind::changed, expected, &written, changed_members(expected, written)});
@@ -214,8 +222,9 @@ std::vector<Mismatch> mismatches_of(const AppTrace& trace, const Expectation& ex
                                       {Mismatch::Kind::unexpected, &records.unexpected},
                                       {Mismatch::Kind::reordered, &records.reordered}}) {
     for (const std::size_t index : *indices) {
-      if (kind != Mismatch::Kind::unexpected || !replacements.contains(&trace.output[index]))
-        all.push_back({kind, {}, &trace.output[index]});
+      if (kind != Mismatch::Kind::unexpected ||
+          !replacements.contains(&trace.outputs().output[index]))
+        all.push_back({kind, {}, &trace.outputs().output[index]});
     }
   }
 

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "app/trace/expectation.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
@@ -29,7 +30,9 @@ struct Mismatch {
   bool is_extra() const { return kind == Kind::duplicated || kind == Kind::unexpected; }
 };
 
-std::vector<Mismatch> mismatches_of(const AppTrace& trace, const Expectation& expectation);
+std::vector<Mismatch> mismatches_of(
+    TraceView<const ProcessTrace, const OutputTrace, const WireTrace> trace,
+    const Expectation& expectation);
 
 /// Returns the members of a JSON object in the record, or else its words.
 std::map<std::string, std::string> members_of(const checkers::OutputRecord& record);

@@ -26,7 +26,7 @@ struct Defect {
   bool operator==(const Defect&) const = default;
 };
 
-/// Returns the defects that no further wait can mend, so that the baseline may end at once.
+/// Returns the defects that no further wait can fix, so that the baseline may end at once.
 std::vector<Defect> fatal_defects_in(std::span<const TracedApp> applications);
 
 /// Returns the defects that both baselines show, with causes before their effects. `first` is the

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "app/check/progress.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 namespace {
@@ -34,13 +35,14 @@ constexpr std::size_t endless_confirmations = 100;
 // A process that exits within this time after its last progress was not idle.
 constexpr Duration busy_exit_time = 2s;
 
-Time waits_since(const AppTrace& trace) {
-  return std::max({trace.last_progress, trace.healed.value_or(trace.began),
-                   trace.input_ended.value_or(trace.began)});
+Time waits_since(TraceView<const RunTrace, const ProgressTrace, const InputTrace> trace) {
+  return std::max({trace.progress().last_progress, trace.run().healed.value_or(trace.run().began),
+                   trace.inputs().input_ended.value_or(trace.run().began)});
 }
 
-Time settle_deadline(const AppTrace& trace, const WaitLimits& limits) {
-  return trace.skipped.deadline(waits_since(trace), limits.settle);
+Time settle_deadline(TraceView<const RunTrace, const ProgressTrace, const InputTrace> trace,
+                     const WaitLimits& limits) {
+  return trace.run().skipped.deadline(waits_since(trace), limits.settle);
 }
 
 // A program that is never idle enough for a skip repeats its work or its requests. Two hours of
@@ -73,17 +75,17 @@ bool is_crashing(const AppTrace& trace, const Expectation& expectation, Time now
 }
 
 /// Returns whether a write has an unknown outcome, so that the program may still retry it.
-bool may_write_again(const AppTrace& trace) {
-  if (trace.client.may_send_again) return true;
+bool may_write_again(TraceView<const ProcessTrace, const WireTrace> trace) {
+  if (trace.wire().client.may_send_again) return true;
 
   // If a consumer commits its input, the commits already show that its calls have finished.
   const auto has_failed = [](const ServerCall& call) {
     return !call.inputs.empty() && (!call.responded || !call.error.empty());
   };
   const auto has_ended = [](const ProgramStart& start) { return start.ended.has_value(); };
-  return trace.commits.empty() && !trace.calls.empty() &&
-         (std::ranges::any_of(trace.starts, has_ended) ||
-          std::ranges::any_of(trace.calls, has_failed));
+  return trace.wire().commits.empty() && !trace.wire().calls.empty() &&
+         (std::ranges::any_of(trace.processes().starts, has_ended) ||
+          std::ranges::any_of(trace.wire().calls, has_failed));
 }
 
 Time surplus_deadline(const AppTrace& trace, const Expectation& expectation) {
@@ -212,7 +214,8 @@ std::optional<Pending> pending_surplus(const AppTrace& trace, const Expectation&
   return Pending{Reason::surplus_possible, until};
 }
 
-bool has_settled(const AppTrace& trace, const Expectation& expectation, Time now) {
+bool has_settled(TraceView<const RunTrace, const ProgressTrace, const InputTrace> trace,
+                 const Expectation& expectation, Time now) {
   return now >= settle_deadline(trace, expectation.limits);
 }
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "app/trace/expectation.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
@@ -45,7 +46,8 @@ std::optional<Pending> pending_surplus(const AppTrace& trace, const Expectation&
                                        Time now);
 
 /// Returns whether the program has had the whole settle time since its last progress.
-bool has_settled(const AppTrace& trace, const Expectation& expectation, Time now);
+bool has_settled(TraceView<const RunTrace, const ProgressTrace, const InputTrace> trace,
+                 const Expectation& expectation, Time now);
 
 /// Returns whether to restart a consumer that has exited with status 0, as a Kubernetes Deployment
 /// would.

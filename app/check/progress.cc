@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/trace/trace_view.h"
 #include "base/check.h"
 
 namespace faultline::harness {
@@ -16,22 +17,24 @@ bool raise(std::size_t& highest, std::size_t value) {
 
 }  // namespace
 
-bool has_consumed_input(const AppTrace& trace, const Expectation& expectation) {
+bool has_consumed_input(const RunTrace& trace, const Expectation& expectation) {
   const InputProgress& progress = trace.progress;
   if (expectation.acknowledges_all()) return progress.is_acknowledged();
   return progress.is_delivered() &&
          progress.acknowledged >= std::min(expectation.progress.acknowledged, progress.queued);
 }
 
-bool has_input_waiting(const AppTrace& trace, const Expectation& expectation) {
-  if (trace.requests.is_waiting) return true;
+bool has_input_waiting(TraceView<const RunTrace, const InputTrace, const WireTrace> trace,
+                       const Expectation& expectation) {
+  if (trace.inputs().requests.is_waiting) return true;
 
   const bool may_wait_for_batch =
-      !trace.input_ended && trace.progress.longest_backlog <= expectation.batch_size;
-  const bool acknowledges = expectation.acknowledges_all() ||
-                            (expectation.knowledge == Knowledge::nothing && !trace.commits.empty());
-  return acknowledges && !may_wait_for_batch ? !trace.progress.is_acknowledged()
-                                             : !trace.progress.is_delivered();
+      !trace.inputs().input_ended && trace.run().progress.longest_backlog <= expectation.batch_size;
+  const bool acknowledges =
+      expectation.acknowledges_all() ||
+      (expectation.knowledge == Knowledge::nothing && !trace.wire().commits.empty());
+  return acknowledges && !may_wait_for_batch ? !trace.run().progress.is_acknowledged()
+                                             : !trace.run().progress.is_delivered();
 }
 
 void ProgressMonitor::tick(Time now, bool can_serve, bool has_all_output) {

@@ -7,19 +7,21 @@
 #pragma once
 
 #include "app/trace/expectation.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
 /// Returns whether the program has consumed as much of its input so far as it does without faults.
-bool has_consumed_input(const AppTrace& trace, const Expectation& expectation);
+bool has_consumed_input(const RunTrace& trace, const Expectation& expectation);
 /// Returns whether there is waiting input that the program would normally have processed by now.
-bool has_input_waiting(const AppTrace& trace, const Expectation& expectation);
+bool has_input_waiting(TraceView<const RunTrace, const InputTrace, const WireTrace> trace,
+                       const Expectation& expectation);
 
 class ProgressMonitor {
  public:
   /// Requires: both arguments outlive this object.
-  ProgressMonitor(AppTrace& trace, const Expectation& expectation)
-      : trace_(trace), own_(trace), expectation_(expectation) {}
+  ProgressMonitor(TraceView<ProgressTrace, const AppTrace> trace, const Expectation& expectation)
+      : trace_(trace.all()), own_(trace.progress()), expectation_(expectation) {}
 
   /// Updates the trace's last progress and its standstills. Call this ten times a second.
   void tick(Time now, bool can_serve, bool has_all_output);
@@ -39,7 +41,7 @@ class ProgressMonitor {
   std::set<std::string> confirmed_ids_;
   std::set<std::size_t> inputs_with_output_;
   std::set<std::size_t> inputs_with_write_;
-  std::vector<std::size_t> open_writes_;  // Indices into AppTrace::calls.
+  std::vector<std::size_t> open_writes_;  // Indices into WireTrace::calls.
   std::size_t calls_read_ = 0;
   std::size_t outputs_read_ = 0;
   std::size_t revision_read_ = 0;

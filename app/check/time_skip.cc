@@ -1,4 +1,5 @@
 #include "app/check/time_skip.h"
+#include "app/trace/trace_view.h"
 
 #include <algorithm>
 
@@ -30,12 +31,12 @@ Duration skip_step(const AppTrace& trace, const Expectation& expectation, Time n
   return std::max(step_within_timeouts(trace), skip_step_min);
 }
 
-Duration step_within_timeouts(const AppTrace& trace) {
-  const ClientTimeouts& timeouts = trace.client.timeouts;
+Duration step_within_timeouts(TraceView<const RunTrace, const WireTrace> trace) {
+  const ClientTimeouts& timeouts = trace.wire().client.timeouts;
   const Duration shortest = timeouts.has_request_timeout
                                 ? timeouts.shortest
                                 : std::min(timeouts.shortest, usual_request_timeout);
-  return std::min(shortest * 2 / 3, trace.skipped.step_max);
+  return std::min(shortest * 2 / 3, trace.run().skipped.step_max);
 }
 
 }  // namespace faultline::harness

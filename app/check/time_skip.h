@@ -13,6 +13,7 @@
 #pragma once
 
 #include "app/trace/expectation.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
@@ -22,6 +23,6 @@ inline constexpr Duration skip_step_min = 500ms;
 /// Returns how far the program's clocks may jump now, or zero if it has not been idle for long.
 Duration skip_step(const AppTrace& trace, const Expectation& expectation, Time now);
 /// Returns the longest jump after which no timeout that the client has stated or shown expires.
-Duration step_within_timeouts(const AppTrace& trace);
+Duration step_within_timeouts(TraceView<const RunTrace, const WireTrace> trace);
 
 }  // namespace faultline::harness

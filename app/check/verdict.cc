@@ -4,6 +4,7 @@
 
 #include "app/check/disturbance.h"
 #include "app/check/progress.h"
+#include "app/trace/trace_view.h"
 #include "base/check.h"
 
 namespace faultline::harness {
@@ -13,19 +14,21 @@ namespace {
 constexpr std::size_t failed_requests_of_stall = 4;
 constexpr Duration failing_time_of_stall = 1min;
 
-bool fails_each_request(const AppTrace& trace) {
-  return trace.requests.failed_in_row >= failed_requests_of_stall &&
-         trace.input_ended.value_or(trace.ended) - trace.last_progress >= failing_time_of_stall;
+bool fails_each_request(TraceView<const RunTrace, const ProgressTrace, const InputTrace> trace) {
+  return trace.inputs().requests.failed_in_row >= failed_requests_of_stall &&
+         trace.inputs().input_ended.value_or(trace.run().ended) - trace.progress().last_progress >=
+             failing_time_of_stall;
 }
 
 /// Returns whether a long standstill lasted only as long as the faults. Then the program has waited
 /// for a broker that it did not need, or a timer of its own has fired just then. The search tells
 /// the two apart with a second run, in which the broker returns later.
-bool has_waited_for_healing(const AppTrace& trace, const Expectation& expectation) {
-  const Standstill& longest = trace.longest_standstill;
-  return longest.length >= expectation.limits.stall && longest.ended && trace.healed &&
-         *longest.ended + healing_delay >= *trace.healed &&
-         trace.skipped.between(*trace.healed, *longest.ended) <= recovery_time;
+bool has_waited_for_healing(TraceView<const RunTrace, const ProgressTrace> trace,
+                            const Expectation& expectation) {
+  const Standstill& longest = trace.progress().longest_standstill;
+  return longest.length >= expectation.limits.stall && longest.ended && trace.run().healed &&
+         *longest.ended + healing_delay >= *trace.run().healed &&
+         trace.run().skipped.between(*trace.run().healed, *longest.ended) <= recovery_time;
 }
 
 /// A client may have fetched all input of a program that commits nothing. Then only the output
@@ -38,7 +41,7 @@ bool has_input_left(const TracedApp& application) {
 
 /// A restart would deliver the unacknowledged input again, so its output is late and not lost. The
 /// output of acknowledged input may still come too, unless the program has had the settle time.
-void excuse_late_records(const AppTrace& trace, bool has_settled, checkers::Guarantee guarantee,
+void excuse_late_records(const InputTrace& trace, bool has_settled, checkers::Guarantee guarantee,
                          Difference& difference) {
   std::set<std::size_t> acknowledged;
   for (const FedRecord& record : trace.input) {
@@ -146,46 +149,51 @@ bool is_failure(const Program& program, Warning warning) {
   return breaks_guarantee || std::ranges::count(program.fail_on, warning) > 0;
 }
 
-std::vector<Warning> warnings_during(const AppTrace& trace, Period period) {
+std::vector<Warning> warnings_during(
+    TraceView<const RunTrace, const ProcessTrace, const WireTrace> trace, Period period) {
   const auto is_within = [&](Time time) { return period.contains(time); };
   const auto has_crashed = [&](const ProgramStart& start) {
     return start.has_crashed() && is_within(start.ended.value_or(start.began));
   };
 
   std::vector<Warning> warnings;
-  if (std::ranges::any_of(trace.starts, has_crashed)) warnings.push_back(Warning::crash);
-  if (std::ranges::any_of(trace.client.rewinds, is_within)) warnings.push_back(Warning::rewind);
+  if (std::ranges::any_of(trace.processes().starts, has_crashed))
+    warnings.push_back(Warning::crash);
+  if (std::ranges::any_of(trace.wire().client.rewinds, is_within))
+    warnings.push_back(Warning::rewind);
   if (first_hung_start(trace, period) != nullptr) warnings.push_back(Warning::hang);
-  if (std::ranges::any_of(trace.client.abandoned_sends, is_within))
+  if (std::ranges::any_of(trace.wire().client.abandoned_sends, is_within))
     warnings.push_back(Warning::failed_sends);
   if (first_duplicating_stop(trace, period) != nullptr)
     warnings.push_back(Warning::stop_duplicates);
   return warnings;
 }
 
-const ProgramStart* first_hung_start(const AppTrace& trace, Period period) {
-  const auto hung = std::ranges::find_if(trace.starts, [&](const ProgramStart& start) {
+const ProgramStart* first_hung_start(TraceView<const RunTrace, const ProcessTrace> trace,
+                                     Period period) {
+  const auto hung = std::ranges::find_if(trace.processes().starts, [&](const ProgramStart& start) {
     return start.has_hung && period.contains(*start.terminated) &&
-           !trace.disrupted_stops.contains(*start.terminated);
+           !trace.run().disrupted_stops.contains(*start.terminated);
   });
-  return hung == trace.starts.end() ? nullptr : &*hung;
+  return hung == trace.processes().starts.end() ? nullptr : &*hung;
 }
 
-const ProgramStart* first_duplicating_stop(const AppTrace& trace, Period period) {
+const ProgramStart* first_duplicating_stop(TraceView<const RunTrace, const ProcessTrace> trace,
+                                           Period period) {
   std::size_t earlier = 0;
-  for (const TurnTrace& turn : trace.turns) {
+  for (const TurnTrace& turn : trace.run().turns) {
     const bool has_more = turn.end == TurnTrace::End::caught_up && turn.duplicated > earlier;
     earlier = std::max(earlier, turn.duplicated);
-    for (const std::size_t index : trace.mere_stops) {
-      const Time stopped = trace.starts[index].terminated.value_or(no_deadline);
+    for (const std::size_t index : trace.processes().mere_stops) {
+      const Time stopped = trace.processes().starts[index].terminated.value_or(no_deadline);
       if (has_more && turn.period.contains(stopped) && period.contains(stopped))
-        return &trace.starts[index];
+        return &trace.processes().starts[index];
     }
   }
   return nullptr;
 }
 
-std::set<std::string> unconfirmed_ids(const AppTrace& trace, const Expectation& expectation) {
+std::set<std::string> unconfirmed_ids(const ProcessTrace& trace, const Expectation& expectation) {
   std::set<std::string> ids = expectation.confirmed;
   for (const auto& [start, id] : trace.confirmed) ids.erase(id);
   return ids;

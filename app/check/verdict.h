@@ -4,6 +4,7 @@
 
 #include "app/check/difference.h"
 #include "app/check/pending.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
@@ -35,13 +36,16 @@ AppVerdict check(std::span<const TracedApp> applications, std::size_t index);
 bool is_failure(const Program& program, Warning warning);
 
 /// Returns the warnings that an event in this period causes. The others concern a whole run.
-std::vector<Warning> warnings_during(const AppTrace& trace, Period period);
+std::vector<Warning> warnings_during(
+    TraceView<const RunTrace, const ProcessTrace, const WireTrace> trace, Period period);
 
 /// Returns the first process that hung after SIGTERM while the servers were available, or nullptr.
-const ProgramStart* first_hung_start(const AppTrace& trace, Period period = {});
+const ProgramStart* first_hung_start(TraceView<const RunTrace, const ProcessTrace> trace,
+                                     Period period = {});
 /// Returns the first process whose mere SIGTERM has added duplicates in its turn, or nullptr.
-const ProgramStart* first_duplicating_stop(const AppTrace& trace, Period period = {});
+const ProgramStart* first_duplicating_stop(TraceView<const RunTrace, const ProcessTrace> trace,
+                                           Period period = {});
 /// Returns the ids that a producer confirms in the baseline, and has not confirmed in this run.
-std::set<std::string> unconfirmed_ids(const AppTrace& trace, const Expectation& expectation);
+std::set<std::string> unconfirmed_ids(const ProcessTrace& trace, const Expectation& expectation);
 
 }  // namespace faultline::harness

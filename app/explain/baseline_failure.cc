@@ -10,6 +10,7 @@
 #include "app/check/baselines.h"
 #include "app/explain/traffic_text.h"
 #include "app/trace/server_log.h"
+#include "app/trace/trace_view.h"
 #include "base/check.h"
 #include "harness/faults/words.h"
 
@@ -25,7 +26,7 @@ std::string last_words_of(const ProgramStart& start) {
 }
 
 /// The stack trace of a JVM or of Go pushes its message out of the last lines.
-std::string error_before_last_lines(const AppTrace& seen, const ProgramStart& start) {
+std::string error_before_last_lines(const ProcessTrace& seen, const ProgramStart& start) {
   constexpr std::size_t compared_bytes = 150;  // The two are cut at different lengths.
   const auto is_shown = [&](const ErrorLine& error) {
     return std::ranges::any_of(start.last_lines, [&](const std::string& line) {
@@ -37,7 +38,7 @@ std::string error_before_last_lines(const AppTrace& seen, const ProgramStart& st
 }
 
 /// Returns what the servers and the program have said, and then the advice on a line of its own.
-std::string evidence_and_advice(const AppTrace& seen, const std::string& words,
+std::string evidence_and_advice(const WireTrace& seen, const std::string& words,
                                 const std::string& advice) {
   const std::string refusal =
       seen.last_server_error.empty() ? "" : "\n" + seen.last_server_error + ".";
@@ -46,7 +47,7 @@ std::string evidence_and_advice(const AppTrace& seen, const std::string& words,
 
 /// Returns sentences on what Faultline itself has refused, defaulted or replaced. Each sentence
 /// starts with a space.
-std::string interference_in(const AppTrace& seen) {
+std::string interference_in(const WireTrace& seen) {
   const auto& [unsupported, responses, unreadable, variables] = seen.interference;
   std::string text;
   if (!unsupported.empty())
@@ -69,14 +70,14 @@ std::string interference_in(const AppTrace& seen) {
 
 /// Returns sentences that describe the program's unsuccessful requests. Each sentence starts with a
 /// space.
-std::string obstacles_in(const AppTrace& seen) {
+std::string obstacles_in(TraceView<const InputTrace, const WireTrace> seen) {
   std::string text;
-  if (!seen.requests.refused.empty())
+  if (!seen.inputs().requests.refused.empty())
     text += " Use --input-template to change the body of the requests.";
   std::set<std::string_view> advice;
   for (const ServerKind* kind : server_kinds()) {
     for (const Need& need : kind->needs) {
-      if (RE2::PartialMatch(seen.last_server_error, need.error) &&
+      if (RE2::PartialMatch(seen.wire().last_server_error, need.error) &&
           advice.insert(need.advice).second)
         text += fmt::format(" {}", need.advice);
     }
@@ -117,11 +118,14 @@ std::string why_nothing(const Program& program, const AppTrace& seen) {
 }
 
 /// Returns whether the program still wrote in the second half of a long wait without progress.
-bool writes_without_end(const AppTrace& seen, const Expectation& expectation) {
-  const Duration waited = seen.skipped.between(seen.last_progress, seen.ended);
+bool writes_without_end(TraceView<const RunTrace, const ProgressTrace, const OutputTrace> seen,
+                        const Expectation& expectation) {
+  const Duration waited =
+      seen.run().skipped.between(seen.progress().last_progress, seen.run().ended);
   return waited >= expectation.limits.stall && !expectation.is_lasting_producer() &&
          expectation.program.guarantee != checkers::Guarantee::last_value &&
-         seen.skipped.between(seen.last_progress, seen.last_output()) > waited / 2;
+         seen.run().skipped.between(seen.progress().last_progress, seen.outputs().last_output()) >
+             waited / 2;
 }
 
 /// Describes the program's unfinished work. Returns an empty string if the program has finished.
@@ -151,9 +155,12 @@ std::string work_left_in(const AppTrace& seen, const Expectation& expectation) {
       progress.acknowledged, progress.queued);
 }
 
-bool has_written_nothing(const Program& program, const AppTrace& seen) {
+bool has_written_nothing(const Program& program,
+                         TraceView<const ProcessTrace, const OutputTrace> seen) {
   if (program.writes.empty()) return false;
-  if (seen.output.empty() || (!program.confirms.empty() && seen.confirmed.empty())) return true;
+  if (seen.outputs().output.empty() ||
+      (!program.confirms.empty() && seen.processes().confirmed.empty()))
+    return true;
 
   const auto contents_of = [&](const std::vector<WrittenRecord>& records) {
     std::multiset<std::pair<std::string_view, std::string_view>> contents;
@@ -163,20 +170,23 @@ bool has_written_nothing(const Program& program, const AppTrace& seen) {
     }
     return contents;
   };
-  return contents_of(seen.written) == contents_of(seen.written_before);
+  return contents_of(seen.outputs().written) == contents_of(seen.outputs().written_before);
 }
 
 /// Checks that output records can be traced to input requests. The harness needs this to excuse the
 /// missing records of a failed request.
-BaselineCheck check_traceable(const Program& program, const AppTrace& seen) {
-  if (program.reads.empty() || std::ranges::count_if(seen.input, &FedRecord::is_request) < 2)
+BaselineCheck check_traceable(const Program& program,
+                              TraceView<const InputTrace, const OutputTrace> seen) {
+  if (program.reads.empty() ||
+      std::ranges::count_if(seen.inputs().input, &FedRecord::is_request) < 2)
     return {};
 
   const auto has_id = [](const checkers::OutputRecord& record) { return !record.inputs.empty(); };
-  if (seen.output.empty() || std::ranges::any_of(seen.output, has_id)) return {};
+  if (seen.outputs().output.empty() || std::ranges::any_of(seen.outputs().output, has_id))
+    return {};
   return BaselineFailure(BaselineFailure::Kind::cannot_test,
                          "no record of the output has the id of its request, as " +
-                             quoted_bytes(seen.output.front().id) +
+                             quoted_bytes(seen.outputs().output.front().id) +
                              " shows. Put {{id}}, {{uuid}} or {{number}} into a part of "
                              "--input-template that the output keeps");
 }
@@ -189,12 +199,12 @@ std::string form_of(std::string id) {
 
 // The pattern may also match a line that confirms nothing, such as a summary. So a missing record
 // is a loss only if another confirmation of its form has its record.
-BaselineCheck check_confirmations(const AppTrace& seen) {
+BaselineCheck check_confirmations(TraceView<const ProcessTrace, const OutputTrace> seen) {
   std::set<std::string_view> written;
-  for (const checkers::OutputRecord& record : seen.output) written.insert(record.id);
+  for (const checkers::OutputRecord& record : seen.outputs().output) written.insert(record.id);
   std::set<std::string> forms;
   std::vector<std::string> missing;
-  for (const auto& [start, id] : seen.confirmed) {
+  for (const auto& [start, id] : seen.processes().confirmed) {
     if (written.contains(id)) forms.insert(form_of(id));
     if (!written.contains(id)) missing.push_back(id);
   }
@@ -206,13 +216,13 @@ BaselineCheck check_confirmations(const AppTrace& seen) {
         BaselineFailure::Kind::loses_records,
         fmt::format(
             "without any fault, {} of {} confirmed records never reached the output, such as {}.{}",
-            std::ranges::count_if(missing, has_usual_form), seen.confirmed.size(),
-            quoted_bytes(*lost), last_words_of(seen.starts.back())));
+            std::ranges::count_if(missing, has_usual_form), seen.processes().confirmed.size(),
+            quoted_bytes(*lost), last_words_of(seen.processes().starts.back())));
   return BaselineFailure(
       BaselineFailure::Kind::cannot_test,
       fmt::format("in the fault-free baseline, the program confirms {}, and no record has that id: "
                   "the first one has {}. Let the group of --confirms and --id find the same text",
-                  quoted_bytes(missing.front()), quoted_bytes(seen.output.front().id)));
+                  quoted_bytes(missing.front()), quoted_bytes(seen.outputs().output.front().id)));
 }
 
 std::string advice_on_difference(const Program& program) {
@@ -480,16 +490,18 @@ BaselineCheck check_commands(const SystemTrace& seen) {
                          where + "no request of a client succeeded" + example);
 }
 
-BaselineCheck check_identities(const Program& program, const AppTrace& seen) {
+BaselineCheck check_identities(const Program& program,
+                               TraceView<const ProcessTrace, const OutputTrace> seen) {
   const auto has_first_id = [&](const checkers::OutputRecord& record) {
-    return record.id == seen.output.front().id;
+    return record.id == seen.outputs().output.front().id;
   };
   const bool counts_ids =
       !program.id.empty() && program.guarantee != checkers::Guarantee::last_value;
-  if (counts_ids && seen.output.size() > 1 && std::ranges::all_of(seen.output, has_first_id)) {
+  if (counts_ids && seen.outputs().output.size() > 1 &&
+      std::ranges::all_of(seen.outputs().output, has_first_id)) {
     return BaselineFailure(
         BaselineFailure::Kind::cannot_test,
-        "--id gives all records the identity " + quoted_bytes(seen.output.front().id) +
+        "--id gives all records the identity " + quoted_bytes(seen.outputs().output.front().id) +
             ". A JSON pointer begins with /, and a pattern needs a group around what differs");
   }
   return check_confirmations(seen);
@@ -545,7 +557,7 @@ std::string unsupported_requests_text(const Interference& interference) {
   return texts.empty() ? "" : "the brokers close the connection at " + listed(texts);
 }
 
-std::string crashes_in(const AppTrace& baseline) {
+std::string crashes_in(const ProcessTrace& baseline) {
   const auto first = std::ranges::find_if(baseline.starts, &ProgramStart::has_crashed);
   if (first == baseline.starts.end()) return {};
   const std::int64_t crashes = std::ranges::count_if(baseline.starts, &ProgramStart::has_crashed);

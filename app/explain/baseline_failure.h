@@ -5,6 +5,7 @@
 #include <string>
 
 #include "app/check/participation.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
@@ -53,7 +54,8 @@ BaselineCheck check_finished(const AppTrace& seen, const Expectation& expectatio
 /// Checks that the commands of a system have run, and have tested something.
 BaselineCheck check_commands(const SystemTrace& seen);
 /// Checks that `id` and `confirms` fit the output.
-BaselineCheck check_identities(const Program& program, const AppTrace& seen);
+BaselineCheck check_identities(const Program& program,
+                               TraceView<const ProcessTrace, const OutputTrace> seen);
 /// Checks that two baselines agree. Requires: their comparisons have been chosen.
 BaselineCheck check_agreement(const Program& program, const AppTrace& first,
                               const AppTrace& second);
@@ -67,6 +69,6 @@ std::string unsupported_requests_text(const Interference& interference);
 
 /// Returns a text such as "in the fault-free baseline, the program crashed 2 times: ...", with the
 /// program's last lines. The text is empty if the program did not crash.
-std::string crashes_in(const AppTrace& baseline);
+std::string crashes_in(const ProcessTrace& baseline);
 
 }  // namespace faultline::harness

@@ -5,6 +5,7 @@
 #include <re2/re2.h>
 #include "app/explain/requests.h"
 #include "app/explain/thread_dump.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 namespace {
@@ -18,18 +19,19 @@ std::optional<TracedRequest> traced(TracedRequest::Role role, RequestId id, cons
 }
 
 /// Adds the record to a write, if that request has its id.
-void add_record(TracedRequest& write, const Step& step, std::size_t input, const AppTrace& trace) {
+void add_record(TracedRequest& write, const Step& step, std::size_t input,
+                TraceView<const OutputTrace, const WireTrace> trace) {
   const auto take = [&](const auto& request) {
     if (std::ranges::count(request.inputs, input) == 0) return;
-    write.id = trace.identity.input_ids().id_of(input);
+    write.id = trace.outputs().identity.input_ids().id_of(input);
     write.input = input;
     write.row = request.row;
   };
   // A call that has failed is no moment.
-  for (const ServerCall& call : trace.calls) {
+  for (const ServerCall& call : trace.wire().calls) {
     if (&call == step.request) take(call);
   }
-  for (const auto& [moment, times] : trace.moments) {
+  for (const auto& [moment, times] : trace.wire().moments) {
     const auto reached = std::ranges::find(times, write.occurrence, &Reached::occurrence);
     if (moment.first == write.probe && reached != times.end()) take(reached->context);
   }
@@ -37,7 +39,7 @@ void add_record(TracedRequest& write, const Step& step, std::size_t input, const
 
 }  // namespace
 
-std::set<std::string> own_files_opened_in(const AppTrace& seen) {
+std::set<std::string> own_files_opened_in(const ProcessTrace& seen) {
   static const RE2 compiled(R"(__pycache__/([^/.]*)\..*\.pyc$)", RE2::Latin1);
   std::set<std::string> files;
   for (std::string file : seen.opened_files) {

@@ -7,7 +7,7 @@
 namespace faultline::harness {
 
 /// See CodeLeads::opened_files.
-std::set<std::string> own_files_opened_in(const AppTrace& seen);
+std::set<std::string> own_files_opened_in(const ProcessTrace& seen);
 
 /// Requires: the expectation has its baseline.
 CodeLeads leads_of(const Explanation& explanation, const AppTrace& seen,

@@ -6,6 +6,7 @@
 #include "app/explain/causes.h"
 #include "app/explain/history.h"
 #include "app/records/text.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 namespace {
@@ -99,13 +100,14 @@ bool has_resumed_past(std::size_t input, Time end, const InputTrace& fed, const 
 
 }  // namespace
 
-LoggedRequest logged(const AppTrace& seen, const FileCall& call) {
+LoggedRequest logged(TraceView<const ProcessTrace, const OutputTrace> seen, const FileCall& call) {
   const FileWords words = words_of_call(call);
   std::string text(call.has_taken_effect ? words.past : words.verb);
   if (!call.has_taken_effect) text.insert(0, call.has_returned ? "failed to " : "was about to ");
   text += " " + file_of(call);
   if (call.size > 0) text += fmt::format(" ({} B)", call.size);
-  if (call.inputs.size() == 1) text += " for " + seen.identity.input_ids().id_of(call.inputs[0]);
+  if (call.inputs.size() == 1)
+    text += " for " + seen.outputs().identity.input_ids().id_of(call.inputs[0]);
 
   const Time at = call.before.at;
   return {&call,
@@ -114,7 +116,7 @@ LoggedRequest logged(const AppTrace& seen, const FileCall& call) {
           name_of_call(call),
           call.has_returned ? std::optional(call.after.at) : std::nullopt,
           "",
-          {.lane = seen.starts[call.start].node,
+          {.lane = seen.processes().starts[call.start].node,
            .begin = at,
            .end = at,
            .text = text,

@@ -5,10 +5,11 @@
 #pragma once
 
 #include "app/trace/server_log.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
-LoggedRequest logged(const AppTrace& seen, const FileCall& call);
+LoggedRequest logged(TraceView<const ProcessTrace, const OutputTrace> seen, const FileCall& call);
 
 /// Returns the cause of a lost record, if the calls on files show it. `steps` is its history in
 /// `run`, and `name` is what the sentence calls it.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include "app/explain/call_steps.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 namespace {
@@ -18,12 +19,20 @@ void sort_by_time(Steps& steps) {
 }
 
 // A printed line does not show its process, which is the last one that has received the input.
-void add_printed_lines(const AppTrace& trace, const checkers::OutputRecord& record, Steps& steps) {
-  for (std::size_t index = 0; record.topic.empty() && index < trace.output.size(); ++index) {
-    if (trace.output[index] != record) continue;
-    const Time at = trace.output_times[index];
-    Step printed{
-        Action::written, at, trace.start_at(at), "printed it", "", {Trait::printed}, {}, at};
+void add_printed_lines(TraceView<const ProcessTrace, const OutputTrace> trace,
+                       const checkers::OutputRecord& record, Steps& steps) {
+  for (std::size_t index = 0; record.topic.empty() && index < trace.outputs().output.size();
+       ++index) {
+    if (trace.outputs().output[index] != record) continue;
+    const Time at = trace.outputs().output_times[index];
+    Step printed{Action::written,
+                 at,
+                 trace.processes().start_at(at),
+                 "printed it",
+                 "",
+                 {Trait::printed},
+                 {},
+                 at};
     for (const Step& step : steps) {
       if (step.action == Action::received && step.at <= at) printed.start = step.start;
     }
@@ -31,7 +40,7 @@ void add_printed_lines(const AppTrace& trace, const checkers::OutputRecord& reco
   }
 }
 
-void add_ends(const AppTrace& trace, Steps& steps) {
+void add_ends(const ProcessTrace& trace, Steps& steps) {
   std::set<std::size_t> holders;
   for (Step& step : steps) {
     if (step.is_circumstance() && step.action != Action::unsubscribed) continue;
@@ -53,7 +62,7 @@ void add_ends(const AppTrace& trace, Steps& steps) {
 }
 
 /// Returns the servers that the baseline uses to write the record. Empty stands for the brokers.
-std::set<std::string> servers_needed(const Steps& usual, const AppTrace& baseline) {
+std::set<std::string> servers_needed(const Steps& usual, const WireTrace& baseline) {
   const Step* received = first_step(usual, Action::received);
   const Step* written = last_step(usual, Action::written);
   if (written == nullptr) return {};
@@ -95,7 +104,7 @@ void add_texts(std::vector<std::string>& texts, std::span<const Step> steps) {
 
 }  // namespace
 
-const FedRecord* input_in(const AppTrace& trace, const FollowedRecord& followed) {
+const FedRecord* input_in(const InputTrace& trace, const FollowedRecord& followed) {
   // If different input records have the id, nothing shows which one the record is made from.
   const FedRecord* source = nullptr;
   for (const FedRecord& fed : trace.input) {
@@ -125,7 +134,9 @@ Steps history_of(const AppTrace& trace, const FollowedRecord& followed, const Io
   return steps;
 }
 
-void add_outages(Steps& steps, const AppTrace& run, const Steps& usual, const AppTrace& baseline) {
+void add_outages(Steps& steps, TraceView<const RunTrace, const ProcessTrace, const WireTrace> run,
+                 const Steps& usual,
+                 TraceView<const RunTrace, const ProcessTrace, const WireTrace> baseline) {
   const Step* received = last_step(steps, Action::received);
   if (received == nullptr) return;
   const Step* commit = first_step(steps, Action::committed, received->at);
@@ -139,22 +150,22 @@ void add_outages(Steps& steps, const AppTrace& run, const Steps& usual, const Ap
   const bool is_timed = commit != nullptr && usual_receipt != nullptr && usual_write != nullptr;
   const Time write_due = is_timed ? to + (usual_write->at - usual_receipt->at) : to;
 
-  for (const std::string& server : servers_needed(usual, baseline)) {
-    const auto outage = std::ranges::find_if(run.outages, [&](const Outage& one) {
+  for (const std::string& server : servers_needed(usual, baseline.wire())) {
+    const auto outage = std::ranges::find_if(run.run().outages, [&](const Outage& one) {
       return one.server == server && one.from < std::max(to, write_due) && from <= one.to;
     });
-    const auto failed = std::ranges::find_if(run.calls, [&](const ServerCall& call) {
+    const auto failed = std::ranges::find_if(run.wire().calls, [&](const ServerCall& call) {
       const bool is_meanwhile =
           call.start == start && from <= call.sent && call.responded.value_or(call.sent) < to;
       return is_meanwhile && call.kind != nullptr && call.server == server &&
-             (!call.error.empty() || (!call.responded && !run.starts[start].ended));
+             (!call.error.empty() || (!call.responded && !run.processes().starts[start].ended));
     });
 
     Step step{.action = Action::outage, .at = from, .start = start, .server = server};
-    if (failed != run.calls.end()) {
+    if (failed != run.wire().calls.end()) {
       step.text = fmt::format("a request to {} got {}", server,
                               failed->error.empty() ? "no response" : "an error");
-    } else if (outage != run.outages.end()) {
+    } else if (outage != run.run().outages.end()) {
       step.text = "a fault disrupted " + (server.empty() ? "the brokers" : server);
       if (outage->from >= to) step.at = to;
     }

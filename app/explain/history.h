@@ -7,11 +7,12 @@
 
 #include "app/explain/attribution.h"
 #include "app/trace/server_log.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
 /// Returns the record's input in this run, or nullptr if it is not known.
-const FedRecord* input_in(const AppTrace& trace, const FollowedRecord& followed);
+const FedRecord* input_in(const InputTrace& trace, const FollowedRecord& followed);
 
 /// Returns the steps in the order of time. They point into `trace`. `output` has the record.
 Steps history_of(const AppTrace& trace, const FollowedRecord& followed, const IoChannel& output,
@@ -20,7 +21,9 @@ Steps history_of(const AppTrace& trace, const FollowedRecord& followed, const Io
 /// Adds an outage for each server that the baseline uses between the record's delivery and its
 /// write, and that was down or failed in the run before the input was committed or its write was
 /// due.
-void add_outages(Steps& steps, const AppTrace& run, const Steps& usual, const AppTrace& baseline);
+void add_outages(Steps& steps, TraceView<const RunTrace, const ProcessTrace, const WireTrace> run,
+                 const Steps& usual,
+                 TraceView<const RunTrace, const ProcessTrace, const WireTrace> baseline);
 
 /// Returns the steps of a program that has made no progress since that time.
 Steps history_of_stall(const AppTrace& trace, Time since);

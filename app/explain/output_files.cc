@@ -18,7 +18,7 @@ std::string output_name(const std::string& output) {
   return output.empty() ? std::string(standard_output) : output;
 }
 
-std::string lines_of(const AppTrace& trace) {
+std::string lines_of(const OutputTrace& trace) {
   std::string lines;
   for (const WrittenRecord& record : trace.written) {
     if (lines.size() > file_bytes_max)
@@ -31,7 +31,7 @@ std::string lines_of(const AppTrace& trace) {
 }
 
 /// Maps what is compared of each record to its whole value.
-std::map<std::pair<std::string, std::string>, std::string> values_in(const AppTrace& trace) {
+std::map<std::pair<std::string, std::string>, std::string> values_in(const OutputTrace& trace) {
   std::map<std::pair<std::string, std::string>, std::string> values;
   for (const WrittenRecord& record : trace.written) {
     const std::vector<checkers::OutputRecord> parts = trace.identity.of_record(record);
@@ -42,7 +42,7 @@ std::map<std::pair<std::string, std::string>, std::string> values_in(const AppTr
 
 }  // namespace
 
-void add_output_files(ProgramEvidence& evidence, const AppTrace& seen,
+void add_output_files(ProgramEvidence& evidence, const OutputTrace& seen,
                       const Expectation& expectation, const Difference& difference) {
   std::string diff = "--- expected.txt\n+++ output.txt\n";
   const auto add = [&](char sign, const char* what, const auto& values,

@@ -8,7 +8,7 @@ namespace faultline::harness {
 
 /// Adds the differences, and the files expected.txt, output.txt and output.diff. They have a record
 /// on each line: its output, its key and its value, separated by tabs.
-void add_output_files(ProgramEvidence& evidence, const AppTrace& seen,
+void add_output_files(ProgramEvidence& evidence, const OutputTrace& seen,
                       const Expectation& expectation, const Difference& difference);
 
 }  // namespace faultline::harness

@@ -3,11 +3,12 @@
 #include <fmt/format.h>
 #include "app/explain/file_causes.h"
 #include "app/records/text.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 namespace {
 
-std::string call_text(const AppTrace& seen, const ServerCall& call) {
+std::string call_text(const OutputTrace& seen, const ServerCall& call) {
   std::string what = call.text.find(' ') == std::string::npos ? call.text : '"' + call.text + '"';
   if (!call.data.empty() && call.kind != &request_kinds::tcp) what += " with " + call.data;
   const std::string id =
@@ -29,7 +30,8 @@ std::string call_text(const AppTrace& seen, const ServerCall& call) {
 
 }  // namespace
 
-LoggedRequest logged(const AppTrace& seen, const ServerCall& call) {
+LoggedRequest logged(TraceView<const ProcessTrace, const OutputTrace> seen,
+                     const ServerCall& call) {
   const bool has_succeeded = call.responded && call.error.empty();
   return {&call,
           call.kind,
@@ -38,10 +40,10 @@ LoggedRequest logged(const AppTrace& seen, const ServerCall& call) {
                                            : "its " + quoted_bytes(call.text),
           call.responded,
           call.kind != nullptr ? call.error : "",
-          {.lane = seen.starts[call.start].node,
+          {.lane = seen.processes().starts[call.start].node,
            .begin = call.sent,
            .end = call.responded.value_or(call.sent),
-           .text = call_text(seen, call),
+           .text = call_text(seen.outputs(), call),
            .outcome = has_succeeded ? checkers::Outcome::ok : checkers::Outcome::indefinite,
            .writes = call.kind != nullptr && call.kind->purpose == Purpose::write,
            .gist = call.text.substr(0, call.text.find(' '))}};

@@ -2,10 +2,11 @@
 #pragma once
 
 #include "app/trace/server_log.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
-LoggedRequest logged(const AppTrace& seen, const ServerCall& call);
+LoggedRequest logged(TraceView<const ProcessTrace, const OutputTrace> seen, const ServerCall& call);
 
 /// Returns the requests of each broker's log, and then the calls that are not idle.
 std::vector<LoggedRequest> requests_in(const AppTrace& seen);

@@ -69,10 +69,10 @@ std::string counts_on_channel(const std::map<std::string, ChannelTraffic>& by_ap
 }
 
 /// The order in which channels are shown.
-enum class ChannelRank : std::uint8_t { troubled, messages, written, queried };
+enum class ChannelRank : std::uint8_t { suspect, messages, written, queried };
 
 ChannelRank rank_of_channel(const ChannelTraffic& own) {
-  if (own.refused > 0 || own.reception == Reception::waiting) return ChannelRank::troubled;
+  if (own.refused > 0 || own.reception == Reception::waiting) return ChannelRank::suspect;
   if (own.has_messages) return ChannelRank::messages;
   return own.written > 0 ? ChannelRank::written : ChannelRank::queried;
 }

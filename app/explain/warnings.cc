@@ -6,6 +6,7 @@
 
 #include "app/explain/follower.h"
 #include "app/explain/requests.h"
+#include "app/trace/trace_view.h"
 #include "base/shell_quote.h"
 #include "harness/faults/words.h"
 
@@ -43,9 +44,10 @@ ExplainedWarning explain_blocked(const AppTrace& seen) {
           explain_stall(seen, /*is_blocked=*/true)};
 }
 
-ExplainedWarning explain_stop_duplicates(const AppTrace& seen) {
+ExplainedWarning explain_stop_duplicates(TraceView<const RunTrace, const ProcessTrace> seen) {
   const ProgramStart* in_turn = first_duplicating_stop(seen);
-  const ProgramStart& stopped = in_turn != nullptr ? *in_turn : seen.starts[seen.mere_stops.at(0)];
+  const ProgramStart& stopped =
+      in_turn != nullptr ? *in_turn : seen.processes().starts[seen.processes().mere_stops.at(0)];
   return {"the program wrote records twice after a mere SIGTERM",
           {"it " + how_it_ended(stopped) + last_line_of(stopped)}};
 }

@@ -84,7 +84,7 @@ void add_logged_errors(const ProcessTrace& process, const InputIds& ids, Observa
   }
 }
 
-void add_states(const AppTrace& trace, InputsByOutput sent, Observation& seen) {
+void add_states(const OutputTrace& trace, InputsByOutput sent, Observation& seen) {
   InputsByOutput stored;
   std::map<std::pair<std::string, std::string>, std::string> last;
   std::map<std::string, std::set<std::string>> values;
@@ -109,7 +109,7 @@ void add_states(const AppTrace& trace, InputsByOutput sent, Observation& seen) {
   for (const auto& [output, own] : values) seen.record_counts[output] = own.size();
 }
 
-void add_last_words(const std::string& name, const AppTrace& trace, Observation& seen) {
+void add_last_words(const std::string& name, const ProcessTrace& trace, Observation& seen) {
   constexpr std::size_t errors_max = 3;
   const auto crashed = std::ranges::find_if(trace.starts, &ProgramStart::has_crashed);
   const bool has_crashed = crashed != trace.starts.end();

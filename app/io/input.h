@@ -50,7 +50,7 @@ class Input {
   virtual Result<> await_reader(Env& env) const = 0;
   virtual std::unique_ptr<InputWriter> open(Env& env) = 0;
 
-  /// Counts the records of AppTrace::input that have a receipt of this input.
+  /// Counts the records of InputTrace::input that have a receipt of this input.
   virtual InputProgress progress() { return {}; }
   virtual bool is_acknowledged(const Receipt& /*receipt*/) const { return false; }
 };

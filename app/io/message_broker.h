@@ -6,6 +6,7 @@
 #include "app/io/input.h"
 #include "app/io/output.h"
 #include "app/protocols/interceptor.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
@@ -34,7 +35,7 @@ class BrokerClient : public Input {
 
   /// Returns how far the program's clock may jump now, before a session or a transaction expires.
   virtual Duration room_for_skip(Time now) const = 0;
-  /// Brings AppTrace::client up to date. Its last group of members is set if `is_over`.
+  /// Brings WireTrace::client up to date. Its last group of members is set if `is_over`.
   virtual void sum_up(bool is_over) = 0;
 };
 
@@ -44,7 +45,7 @@ class MessageBroker {
   virtual ~MessageBroker() = default;
 
   /// Requires: both arguments outlive the result.
-  virtual std::unique_ptr<BrokerClient> client(const Program& program, AppTrace& trace) = 0;
+  virtual std::unique_ptr<BrokerClient> client(const Program& program, InputView trace) = 0;
   /// Returns whether a program could read and write now, although some servers may be down. Called
   /// ten times a second.
   virtual bool can_serve() = 0;

@@ -5,6 +5,7 @@
 #include "app/model/applications.h"
 #include "app/protocols/http_reader.h"
 #include "app/protocols/wire_protocol.h"
+#include "app/trace/trace_view.h"
 #include "base/text.h"
 #include "harness/programs/url.h"
 
@@ -56,7 +57,8 @@ class RequestWriter : public InputWriter {
       callers_.spawn("request", [this, input, on_fed] {
         const Result<> sent = send_and_record(input);
         if (sent) on_fed(input, {});
-        if (!sent && sent.error() != Errc::cancelled) target_.trace.failure = sent.error();
+        if (!sent && sent.error() != Errc::cancelled)
+          target_.trace.problems().failure = sent.error();
         free_callers_.release();
       });
     }
@@ -80,9 +82,9 @@ class RequestWriter : public InputWriter {
 
   /// Each attempt is a request of the history.
   Result<std::string> send_with_retries(const InputRecord& input, ServerCall& call) {
-    const InputIds& ids = target_.trace.identity.input_ids();
+    const InputIds& ids = target_.trace.outputs().identity.input_ids();
     for (std::int64_t retries = 0;; ++retries) {
-      ClientRequest& request = target_.trace.system->requests.emplace_back(
+      ClientRequest& request = target_.trace.run().system->requests.emplace_back(
           ClientRequest{.client = client_node,
                         .body = std::string(client::text_of(input.record.value)),
                         .id = ids.has_id(input.number) ? ids.id_of(input.number) : ""});
@@ -97,15 +99,15 @@ class RequestWriter : public InputWriter {
   }
 
   Result<> send_and_record(const InputRecord& input) {
-    AppTrace& trace = target_.trace;
-    RequestProgress& requests = trace.requests;
+    InputView trace = target_.trace;
+    RequestProgress& requests = trace.inputs().requests;
     // The last request decides whether the program has recovered.
     if (input.number == target_.last_input && pause_ > Duration{}) pause_ = pause_after_failure_max;
     TRY(pause(pause_));
     requests.is_waiting = true;
 
     ServerCall call{.sent = now()};
-    call.inputs = trace.identity.input_ids().distinct_in(
+    call.inputs = trace.outputs().identity.input_ids().distinct_in(
         fmt::format("{} {}", input.text, client::text_of(input.record.value)));
     ++in_progress_;
     const std::string failure = TRY(send_with_retries(input, call));
@@ -114,18 +116,18 @@ class RequestWriter : public InputWriter {
     call.responded = now();
     call.error = one_line(failure, input_bytes_shown);
     call.has_taken_effect = failure.empty();
-    if (!trace.starts.empty()) trace.calls.push_back(call);
+    if (!trace.processes().starts.empty()) trace.wire().calls.push_back(call);
     if (failure.empty()) requests.unconfirmed.erase(input.number);
 
     // A program may permanently refuse some of its input, which does not indicate a stall.
-    const bool may_be_refused = trace.system->has_checks ||
+    const bool may_be_refused = trace.run().system->has_checks ||
                                 target_.expectation.knowledge == Expectation::Knowledge::nothing ||
                                 target_.expectation.refused.contains(input.number);
     const bool is_failing =
         !failure.empty() && !(may_be_refused && requests.refused.contains(input.number));
     // A request that fails during an outage is rightly refused, and no sign of a stall.
     const bool had_outage = std::ranges::any_of(
-        trace.outages, [&](const Outage& one) { return one.to + outage_tick >= call.sent; });
+        trace.run().outages, [&](const Outage& one) { return one.to + outage_tick >= call.sent; });
     requests.is_waiting = (is_failing && !had_outage) || in_progress_ > 0;
     requests.failed_in_row = is_failing && !had_outage ? requests.failed_in_row + 1 : 0;
     requests.last_failure = failure.empty() ? "" : fmt::format("'{}' {}", call.text, failure);
@@ -166,7 +168,7 @@ class HttpWriter final : public RequestWriter {
           env().network.connect({node, port}, env().clock.now() + 1s);
       if (stream) return stream;
 
-      target().trace.requests.last_failure =
+      target().trace.inputs().requests.last_failure =
           fmt::format("could not be sent, because the program does not listen on port {}", port);
       TRY(pause(connect_interval));
     }
@@ -174,7 +176,7 @@ class HttpWriter final : public RequestWriter {
 
   Result<std::string> send(const InputRecord& input, ServerCall& call,
                            ClientRequest& seen) override {
-    AppTrace& trace = target().trace;
+    InputView trace = target().trace;
     const Url url = *parse_url(input.text);
     HttpMessage request{.method = input.channel.prefix,
                         .target = url.target,
@@ -188,8 +190,8 @@ class HttpWriter final : public RequestWriter {
     seen.is_read = request.is_safe();
     seen.text = call.text = request.method + " " + request.path();
     call.sent = now();
-    for (std::size_t start = 0; start < trace.starts.size(); ++start) {
-      if (trace.starts[start].node == seen.server) call.start = start;
+    for (std::size_t start = 0; start < trace.processes().starts.size(); ++start) {
+      if (trace.processes().starts[start].node == seen.server) call.start = start;
     }
 
     const Result<HttpMessage> response =
@@ -199,7 +201,7 @@ class HttpWriter final : public RequestWriter {
 
     const bool is_starting =
         !has_served_ && response->status == 503 && target().run.faults_begun() == 0;
-    if (is_starting && now() < trace.began + start_time_max) {
+    if (is_starting && now() < trace.run().began + start_time_max) {
       TRY(pause(start_time_max / starting_attempts));
       return send(input, call, seen);
     }
@@ -207,7 +209,7 @@ class HttpWriter final : public RequestWriter {
     seen.ended = now();
     seen.status = fmt::format("status {}", response->status);
     seen.http_status = response->status;
-    if (trace.system->has_checks || target().expectation.is_baseline())
+    if (trace.run().system->has_checks || target().expectation.is_baseline())
       seen.response = response->body;
     if (response->is_refusal()) seen.outcome = ClientRequest::Outcome::refused;
 
@@ -215,8 +217,8 @@ class HttpWriter final : public RequestWriter {
     if (response->is_success() || response->status == 302 || response->status == 303)
       return std::string();
 
-    if (response->status < 500 && !(trace.system->has_checks && response->status == 429))
-      trace.requests.refused.insert(input.number);
+    if (response->status < 500 && !(trace.run().system->has_checks && response->status == 429))
+      trace.inputs().requests.refused.insert(input.number);
     return fmt::format("received the status {} ({})", response->status,
                        one_line(response->body, input_bytes_shown));
   }
@@ -281,8 +283,8 @@ class CommandInput final : public Input {
     if (reads.empty() || !carries(reads.front())) return {};
 
     const Time deadline = env.clock.now() + first_request_timeout;
-    const AppTrace& trace = target_.trace;
-    while (trace.moments.empty() && trace.calls.empty() && env.clock.now() < deadline)
+    const InputView trace = target_.trace;
+    while (trace.wire().moments.empty() && trace.wire().calls.empty() && env.clock.now() < deadline)
       TRY(sleep_until(env.clock.now() + connect_interval / 2));
     return sleep_until(env.clock.now() + follower_start_time);
   }

@@ -8,6 +8,7 @@
 #include "app/dependencies/dependencies.h"
 #include "app/io/input.h"
 #include "app/trace/expectation.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
@@ -16,7 +17,7 @@ struct RequestTarget {
   const Run& run;
   Dependencies& dependencies;
   const std::deque<ProgramNode>& instances;
-  AppTrace& trace;
+  InputView trace;
   const Expectation& expectation;
   std::size_t last_input = 0;  // The number of the application's last input.
 };

@@ -135,7 +135,7 @@ struct Step {
 
   Action action;
   Time at{};
-  std::size_t start = 0;  // Who: an index into AppTrace::starts.
+  std::size_t start = 0;  // Who: an index into ProcessTrace::starts.
   std::string text{};     // "committed offset 20", for the history.
   /// "committed offset 20 of in-0", for a sentence, if that differs. "{it}" stands for the record.
   std::string phrase{};

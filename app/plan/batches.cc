@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "app/trace/trace_view.h"
 #include "base/check.h"
 #include "harness/faults/topology.h"
 
@@ -24,11 +25,11 @@ Duration cost_of(const PlannedRun& run) {
 
 /// Returns the most records that one commit has added. A transaction's commit does not show them,
 /// so its share of the input counts.
-std::size_t largest_commit_in(const AppTrace& baseline) {
-  if (baseline.commits.empty()) return 0;
-  std::size_t largest = baseline.input.size() / baseline.commits.size();
+std::size_t largest_commit_in(TraceView<const InputTrace, const WireTrace> baseline) {
+  if (baseline.wire().commits.empty()) return 0;
+  std::size_t largest = baseline.inputs().input.size() / baseline.wire().commits.size();
   std::size_t committed = 0;
-  for (const InputCommit& commit : baseline.commits) {
+  for (const InputCommit& commit : baseline.wire().commits) {
     largest = std::max(largest, commit.records - std::min(commit.records, committed));
     committed = commit.records;
   }
@@ -143,7 +144,7 @@ bool ends_process(const PlannedRun& run) {
   });
 }
 
-bool suits_batch(const PlannedRun& run, const AppTrace& baseline) {
+bool suits_batch(const PlannedRun& run, TraceView<const InputTrace, const WireTrace> baseline) {
   const bool has_own_schedule = (run.input_until || run.input_waits) && !(run.cell && run.target);
   if (run.faults.empty() || run.is_exact || run.has_irregular_input || has_own_schedule ||
       run.tables)
@@ -155,7 +156,8 @@ bool suits_batch(const PlannedRun& run, const AppTrace& baseline) {
   // fails, and is slow, in a run with the whole input.
   const bool tests_large_groups =
       run.category == FaultCategory::lasting_error || run.category == FaultCategory::late_response;
-  if (tests_large_groups && largest_commit_in(baseline) > burst_size_of_turn(baseline.input.size()))
+  if (tests_large_groups &&
+      largest_commit_in(baseline) > burst_size_of_turn(baseline.inputs().input.size()))
     return false;
   return run.target || changes_input(run.faults.front().kind);
 }

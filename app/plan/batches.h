@@ -6,6 +6,7 @@
 #pragma once
 
 #include "app/plan/fault_plan.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
@@ -25,7 +26,7 @@ struct Batch {
 /// Returns whether a fault of the run kills or stops the program.
 bool ends_process(const PlannedRun& run);
 /// Returns false if the run needs input, topics or a moment of its own.
-bool suits_batch(const PlannedRun& run, const AppTrace& baseline);
+bool suits_batch(const PlannedRun& run, TraceView<const InputTrace, const WireTrace> baseline);
 
 /// Returns batches of at least two runs, which hold most of `numbers`. `in_turns` is the baseline
 /// of with_turns(). Requires: each of those runs suits_batch().

@@ -8,7 +8,7 @@ namespace {
 
 /// Returns the moment before the program's most important write, which may be its commit, or that
 /// after its fetch.
-std::optional<Moment> moment_at(Purpose purpose, const AppTrace& baseline) {
+std::optional<Moment> moment_at(Purpose purpose, const WireTrace& baseline) {
   const bool is_after = purpose == Purpose::fetch;
   for (const RequestKind* request : all_request_kinds()) {
     for (const auto& [moment, times] : baseline.moments) {

@@ -155,7 +155,7 @@ std::vector<FaultForm> faults_of_queue(FaultCategory category, const Moment& mom
   return {{cut}};
 }
 
-bool has_response(const Moment& moment, const AppTrace& baseline) {
+bool has_response(const Moment& moment, const WireTrace& baseline) {
   if (moment.row != nullptr) return !moment.row->is_one_way;
   return !is_of_queue(*moment.request) ||
          std::ranges::any_of(baseline.calls, [&](const ServerCall& call) {

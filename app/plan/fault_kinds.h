@@ -68,7 +68,7 @@ struct Moment {
   const RequestRow* row = nullptr;  // If set, only the requests of this row are meant.
 
   /// Returns nullptr if the run never reached this moment.
-  const std::vector<Reached>* times_in(const AppTrace& seen) const {
+  const std::vector<Reached>* times_in(const WireTrace& seen) const {
     const auto found = seen.moments.find({probe().name, server});
     return found == seen.moments.end() ? nullptr : &found->second;
   }
@@ -101,7 +101,7 @@ inline constexpr Duration short_fault_time = 20s;
 
 /// Returns: a duration long enough for the program's group to drop the program, and for a
 /// queue to take its messages back.
-inline Duration beyond_session(const AppTrace& baseline) {
+inline Duration beyond_session(const WireTrace& baseline) {
   const ClientTimeouts& timeouts = baseline.client.timeouts;
   return std::max(timeouts.session_or_default(),
                   std::min(timeouts.redelivery, longest_fault_time)) +

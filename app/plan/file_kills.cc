@@ -1,4 +1,5 @@
 #include "app/plan/file_kills.h"
+#include "app/trace/trace_view.h"
 
 #include <algorithm>
 
@@ -36,14 +37,14 @@ struct SimilarGaps {
   }
 };
 
-std::map<GapForm, SimilarGaps> gaps_by_form(const AppTrace& baseline) {
+std::map<GapForm, SimilarGaps> gaps_by_form(TraceView<const RunTrace, const FileTrace> baseline) {
   std::map<GapForm, SimilarGaps> all;
   std::map<std::size_t, std::pair<const FileCall*, std::size_t>> of_process;
   std::size_t series_count = 0;
-  for (const FileCall& call : baseline.file_calls) {
+  for (const FileCall& call : baseline.files().file_calls) {
     // A run skips no time while its fault waits.
     const Time at = call.before.at;
-    if (baseline.skipped.between(baseline.began, at) > at - baseline.began) break;
+    if (baseline.run().skipped.between(baseline.run().began, at) > at - baseline.run().began) break;
     if (!call.has_returned || !call.has_taken_effect) continue;
 
     const FileCall* previous = std::exchange(of_process[call.start].first, &call);
@@ -65,14 +66,14 @@ std::map<GapForm, SimilarGaps> gaps_by_form(const AppTrace& baseline) {
 /// The probes follow each other so closely that a replay with a debugger or a smaller cluster would
 /// hit another one. So the fault is armed in the last pause, and counts from there.
 InjectionTime time_in_series(const Reached& target, const Moment& moment,
-                             const AppTrace& baseline) {
-  const std::vector<Reached>& times = *moment.times_in(baseline);
+                             TraceView<const RunTrace, const WireTrace> baseline) {
+  const std::vector<Reached>& times = *moment.times_in(baseline.wire());
   auto first = std::ranges::find(times, target.occurrence, &Reached::occurrence);
   ENSURE(first != times.end());
   while (first != times.begin() && first->at - first->previous < 10 * file_pause_min) --first;
 
   const auto since_begin = [&](Time time) {
-    return std::chrono::floor<std::chrono::microseconds>(time - baseline.began);
+    return std::chrono::floor<std::chrono::microseconds>(time - baseline.run().began);
   };
   return {.armed = since_begin(first->previous + (first->at - first->previous) / 2),
           .reached = since_begin(target.at),

@@ -10,12 +10,12 @@ namespace {
 // The records of the backlog are written within this time.
 constexpr Duration backlog_time = 20ms;
 
-bool is_in_backlog(const FedRecord& record, const AppTrace& baseline) {
+bool is_in_backlog(const FedRecord& record, const InputTrace& baseline) {
   return record.written <= baseline.input.front().written + backlog_time;
 }
 
 /// Returns the topic's first record in a burst after the backlog, or else its first record.
-const FedRecord* model_in(const IoChannel& topic, const AppTrace& baseline) {
+const FedRecord* model_in(const IoChannel& topic, const InputTrace& baseline) {
   const FedRecord* first = nullptr;
   for (std::size_t index = 0; index < baseline.input.size(); ++index) {
     const FedRecord& record = baseline.input[index];

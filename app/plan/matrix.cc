@@ -1,4 +1,5 @@
 #include "app/plan/matrix.h"
+#include "app/trace/trace_view.h"
 
 #include <algorithm>
 #include <set>
@@ -216,14 +217,15 @@ class MatrixMaker {
 };
 
 /// Returns the cell that the run will hit if its program keeps to the baseline.
-std::optional<Cell> expected_cell(const PlannedRun& run, const AppTrace& baseline) {
+std::optional<Cell> expected_cell(const PlannedRun& run,
+                                  TraceView<const RunTrace, const WireTrace> baseline) {
   if (run.faults.empty() || !run.category) return std::nullopt;
   if (run.cell) return run.cell;
   const FaultSpec& fault = run.faults.front();
   const Reached* first = nullptr;
-  for (const auto& [moment, times] : baseline.moments) {
+  for (const auto& [moment, times] : baseline.wire().moments) {
     const auto next =
-        std::ranges::lower_bound(times, baseline.began + fault.at.low, {}, &Reached::at);
+        std::ranges::lower_bound(times, baseline.run().began + fault.at.low, {}, &Reached::at);
     if (moment.first == fault.when && next != times.end() &&
         (first == nullptr || next->at < first->at))
       first = &*next;
@@ -232,7 +234,7 @@ std::optional<Cell> expected_cell(const PlannedRun& run, const AppTrace& baselin
 }
 
 /// Returns whether a program may react to the fault by dropping the update that it is writing.
-bool may_drop_update(const PlannedRun& run, const AppTrace& baseline) {
+bool may_drop_update(const PlannedRun& run, const WireTrace& baseline) {
   using enum FaultCategory;
   const RequestKind* request = kind_with_probe(run.faults.front().when);
   if (run.category == kill) return is_after_request(run.faults.front());
@@ -242,7 +244,7 @@ bool may_drop_update(const PlannedRun& run, const AppTrace& baseline) {
 }
 
 /// Puts a run at the last request before each required run whose effect later input would hide.
-void add_last_requests(const MatrixRow& row, const AppTrace& baseline,
+void add_last_requests(const MatrixRow& row, TraceView<const RunTrace, const WireTrace> baseline,
                        std::vector<PlannedRun>& required, std::set<Cell>& covered) {
   for (PlannedRun run : row.runs) {
     covered.erase(*run.cell);
@@ -250,7 +252,8 @@ void add_last_requests(const MatrixRow& row, const AppTrace& baseline,
       return !one.cell && expected_cell(one, baseline) == run.cell &&
              one.faults.front().when == run.faults.front().when;
     });
-    if (hidden == required.end() || !may_drop_update(run, baseline) || run.wait > required_wait_max)
+    if (hidden == required.end() || !may_drop_update(run, baseline.wire()) ||
+        run.wait > required_wait_max)
       continue;
     covered.insert(*run.cell);
     run.extension = hidden->extension;

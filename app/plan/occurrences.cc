@@ -1,4 +1,5 @@
 #include "app/plan/occurrences.h"
+#include "app/trace/trace_view.h"
 
 #include <algorithm>
 #include <span>
@@ -11,8 +12,10 @@ constexpr Duration reading_time = 3ms;
 
 /// Returns the occurrences that a fault can target. These are the early ones, because a run with
 /// faults later gets different input from the baseline.
-std::span<const Reached> eligible_times(std::span<const Reached> times, const AppTrace& baseline) {
-  const Time end = baseline.first_part_ended.value_or(baseline.last_output() + 1s);
+std::span<const Reached> eligible_times(std::span<const Reached> times,
+                                        TraceView<const InputTrace, const OutputTrace> baseline) {
+  const Time end =
+      baseline.inputs().first_part_ended.value_or(baseline.outputs().last_output() + 1s);
   const auto count = static_cast<std::size_t>(
       std::ranges::find_if(times, [&](const Reached& one) { return one.at >= end; }) -
       times.begin());
@@ -20,7 +23,7 @@ std::span<const Reached> eligible_times(std::span<const Reached> times, const Ap
 }
 
 /// A write that comes before any input belongs to the program's start, like a CREATE DATABASE.
-std::span<const Reached> times_at_work(const Moment& moment, const AppTrace& baseline) {
+std::span<const Reached> times_at_work(const Moment& moment, const WireTrace& baseline) {
   const std::vector<Reached>& all = *moment.times_in(baseline);
   const auto first = std::ranges::lower_bound(all, baseline.client.first_delivery.value_or(Time{}),
                                               {}, &Reached::at);
@@ -82,7 +85,7 @@ RequestPath path_of(const Reached& reached, const Moment& moment, const AppTrace
 
 // The fault is armed halfway between the previous occurrence and the target occurrence, so that a
 // small shift in timing does not make it miss the target.
-InjectionTime time_for(const Reached& target, const AppTrace& baseline) {
+InjectionTime time_for(const Reached& target, const RunTrace& baseline) {
   const auto since_begin = [&](Time time) {
     return std::chrono::floor<std::chrono::microseconds>(time - baseline.began);
   };

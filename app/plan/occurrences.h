@@ -36,7 +36,7 @@ struct InjectionTime {
   std::int64_t occurrence = 1;  // See FaultSpec.
 };
 
-InjectionTime time_for(const Reached& target, const AppTrace& baseline);
+InjectionTime time_for(const Reached& target, const RunTrace& baseline);
 /// Requires: the baseline has reached the probe.
 InjectionTime time_of(Occurrence occurrence, const Moment& moment, const AppTrace& baseline);
 

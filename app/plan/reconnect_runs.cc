@@ -12,7 +12,7 @@ const PlannedRun* run_of_kind(const MatrixRow& row, FaultCategory category) {
 
 /// Returns the last row with which the program opens a connection, or nullptr.
 const MatrixRow* handshake_with(const std::string& server, std::span<const MatrixRow> rows,
-                                const AppTrace& baseline) {
+                                const WireTrace& baseline) {
   const MatrixRow* last = nullptr;
   for (const MatrixRow& row : rows) {
     const auto seen = baseline.rows.find(row.name);
@@ -28,7 +28,7 @@ const MatrixRow* handshake_with(const std::string& server, std::span<const Matri
 
 }  // namespace
 
-std::vector<PlannedRun> reconnect_runs(std::span<const MatrixRow> rows, const AppTrace& baseline) {
+std::vector<PlannedRun> reconnect_runs(std::span<const MatrixRow> rows, const WireTrace& baseline) {
   std::vector<PlannedRun> runs;
   std::set<std::string> servers;
   for (const MatrixRow& row : rows) {

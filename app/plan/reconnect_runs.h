@@ -10,6 +10,6 @@ namespace faultline::harness {
 
 /// Returns two runs for each server at which the program waits for input. The connection breaks
 /// there. Then the new one breaks in its handshake, or the program gets SIGTERM at that moment.
-std::vector<PlannedRun> reconnect_runs(std::span<const MatrixRow> rows, const AppTrace& baseline);
+std::vector<PlannedRun> reconnect_runs(std::span<const MatrixRow> rows, const WireTrace& baseline);
 
 }  // namespace faultline::harness

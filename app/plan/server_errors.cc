@@ -6,7 +6,7 @@ namespace faultline::harness {
 namespace {
 
 /// Returns the moments of the servers that require each error, the most important first.
-std::vector<Moment> moments_for_errors(const AppTrace& baseline) {
+std::vector<Moment> moments_for_errors(const WireTrace& baseline) {
   std::set<std::string> servers;
   for (const ServerCall& call : baseline.calls) {
     if (call.server_kind != nullptr && call.server_kind->requires_each_error)

@@ -6,7 +6,7 @@ namespace faultline::harness {
 namespace {
 
 /// A write within a transaction takes effect only with its commit, which has a row of its own.
-bool takes_effect(const std::string& name, const RequestRow& row, const AppTrace& baseline) {
+bool takes_effect(const std::string& name, const RequestRow& row, const WireTrace& baseline) {
   if (row.kind->purpose == Purpose::fetch) return !row.after.empty();
   return row.kind->purpose == Purpose::write &&
          (row.server.empty() || std::ranges::any_of(baseline.calls, [&](const ServerCall& call) {

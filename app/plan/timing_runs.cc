@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/trace/trace_view.h"
 #include "harness/faults/topology.h"
 #include "harness/faults/words.h"
 
@@ -13,7 +14,7 @@ constexpr Duration error_latency = 2s;
 // A lock, a write, a mark and an unlock are four statements.
 constexpr std::size_t paused_statements_max = 4;
 
-bool commits_input(const Moment& moment, const AppTrace& baseline) {
+bool commits_input(const Moment& moment, const WireTrace& baseline) {
   return std::ranges::count(baseline.commits, moment.request, &InputCommit::kind) > 0;
 }
 
@@ -33,19 +34,20 @@ void add_late_error(std::vector<PlannedRun>& runs, const Moment& write,
 }
 
 /// Returns a time for each statement whose writes name an input. Only those show a takeover.
-std::vector<InjectionTime> times_of_statements(const Moment& write, const AppTrace& baseline) {
+std::vector<InjectionTime> times_of_statements(
+    const Moment& write, TraceView<const RunTrace, const InputTrace, const WireTrace> baseline) {
   std::map<std::string_view, std::vector<const Reached*>> by_statement;
-  for (const Reached& one : *write.times_in(baseline)) {
+  for (const Reached& one : *write.times_in(baseline.wire())) {
     if (one.context.inputs.empty()) continue;
     std::vector<const Reached*>& known = by_statement[one.context.subject()];
-    if (known.empty() || one.at < baseline.first_part_ended.value_or(no_deadline))
+    if (known.empty() || one.at < baseline.inputs().first_part_ended.value_or(no_deadline))
       known.push_back(&one);
   }
 
   std::vector<InjectionTime> times;
   for (const auto& [statement, all] : by_statement) {
     if (times.size() < paused_statements_max)
-      times.push_back(time_for(*all[all.size() / 2], baseline));
+      times.push_back(time_for(*all[all.size() / 2], baseline.run()));
   }
   return times;
 }

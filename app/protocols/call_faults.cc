@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "app/trace/statement.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
@@ -23,22 +24,22 @@ bool CallFaults::has_held_input(const FaultSpec& fault, const ServerCall& call) 
 const FaultSpec* CallFaults::take_error(const ServerCall& call) {
   const FaultSpec* once = take(FaultKind::error_response, call);
   const FaultSpec* fault = once != nullptr ? once : take(FaultKind::lasting_error, call);
-  if (fault != nullptr) interceptor_.seen.idle_faults.erase(fault->id);
+  if (fault != nullptr) interceptor_.seen.problems().idle_faults.erase(fault->id);
   return fault;
 }
 
 bool CallFaults::is_refused(const ServerCall& call) {
   Interception& shared = interceptor_.shared;
-  AppTrace& seen = interceptor_.seen;
+  ConnectionView seen = interceptor_.seen;
   if (call.inputs.empty() || call.kind->purpose != Purpose::write || is_commit(call.kind))
     return false;
 
   if (const FaultSpec* fault =
           shared.disturbance.bad_input ? nullptr : take(FaultKind::refuse_record, call)) {
-    seen.idle_faults.erase(fault->id);
+    seen.problems().idle_faults.erase(fault->id);
     shared.refused = {statement_of(call), call.inputs.front()};
     shared.disturbance.bad_input = call.inputs.front();
-    shared.disturbance.bad_text = seen.identity.input_ids().id_of(call.inputs.front()) +
+    shared.disturbance.bad_text = seen.outputs().identity.input_ids().id_of(call.inputs.front()) +
                                   ", which " + call.server + " refuses";
     shared.disturbance.affects_key = true;
   }

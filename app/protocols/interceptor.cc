@@ -4,6 +4,7 @@
 
 #include "app/model/cluster.h"
 #include "app/protocols/late_stream.h"
+#include "app/trace/trace_view.h"
 #include "harness/campaign/masked_output.h"
 
 namespace faultline::harness {
@@ -22,11 +23,17 @@ std::unique_ptr<Stream> able_to_be_late(Interceptor& interceptor, std::unique_pt
 
 }  // namespace
 
-Interceptor::Interceptor(Env& its_env, const Run& its_run, AppTrace& trace, Interception& of_run)
-    : env(its_env), run(its_run), seen(trace), shared(of_run), start(seen.starts.size() - 1) {
+Interceptor::Interceptor(Env& its_env, const Run& its_run, ConnectionView trace,
+                         Interception& of_run)
+    : env(its_env),
+      run(its_run),
+      seen(trace),
+      shared(of_run),
+      start(seen.processes().starts.size() - 1) {
   situation_.is_restarted =
-      std::ranges::count(seen.starts, seen.starts[start].node, &ProgramStart::node) > 1;
-  seen.retries.end_attempts();
+      std::ranges::count(seen.processes().starts, seen.processes().starts[start].node,
+                         &ProgramStart::node) > 1;
+  seen.wire().retries.end_attempts();
 }
 
 std::string Interceptor::row_name(const std::string& shape, const std::string& server) const {
@@ -38,9 +45,9 @@ std::string Interceptor::add_row(const std::string& shape, RequestRow row) {
   constexpr std::size_t rows_max = 2000;
 
   std::string name = row_name(shape, row.server);
-  if (seen.rows.size() >= rows_max && !seen.rows.contains(name))
+  if (seen.wire().rows.size() >= rows_max && !seen.wire().rows.contains(name))
     name = std::string(verb_of_row(name));
-  RequestRow& known = seen.rows.try_emplace(name, row).first->second;
+  RequestRow& known = seen.wire().rows.try_emplace(name, row).first->second;
   // The same command may be a write only at times, as a commit of nothing is not.
   if (known.kind->purpose < row.kind->purpose) known = std::move(row);
   return name;
@@ -53,7 +60,7 @@ RequestContext Interceptor::context_of(const RequestKind& kind, const std::strin
   RequestContext context = situation_;
   context.row = std::move(row);
   context.inputs = std::move(inputs);
-  context.is_terminating = seen.starts[start].terminated.has_value();
+  context.is_terminating = seen.processes().starts[start].terminated.has_value();
   context.path = target + " | " + situation_.path +
                  (run.world.now() - last_transfer_ >= pause_min ? " | pause" : "");
   if (kind.purpose != Purpose::write && kind.purpose != Purpose::lookup) context.path.clear();
@@ -63,8 +70,8 @@ RequestContext Interceptor::context_of(const RequestKind& kind, const std::strin
 void Interceptor::note_transfer(const RequestKind& kind, const std::string& target) {
   situation_.path = std::string(kind.after.name) + " " + target;
   last_transfer_ = run.world.now();
-  if (seen.system->has_checks && kind.purpose != Purpose::lookup)
-    seen.system->transfers[row_prefix + situation_.path] = last_transfer_;
+  if (seen.run().system->has_checks && kind.purpose != Purpose::lookup)
+    seen.run().system->transfers[row_prefix + situation_.path] = last_transfer_;
   shared.on_movement();
 }
 
@@ -78,24 +85,24 @@ void Interceptor::note_failure(const RequestKind& kind, bool was_refused) {
 // A client also keeps trying a broker that it does not need.
 void Interceptor::note_connection(bool is_to_server, bool has_failed) {
   if (has_failed) note_retry(nullptr, is_to_server);
-  if (!has_failed && is_to_server && retried_ == nullptr) seen.retries.end_attempts();
+  if (!has_failed && is_to_server && retried_ == nullptr) seen.wire().retries.end_attempts();
 }
 
 void Interceptor::note_retry(const RequestKind* kind, bool moves_data) {
   if (moves_data) {
     retried_ = kind;
-    seen.retries.add_attempt(run.world.now());
+    seen.wire().retries.add_attempt(run.world.now());
     shared.on_movement();
-  } else if (seen.retries.add_lookup(run.world.now())) {
+  } else if (seen.wire().retries.add_lookup(run.world.now())) {
     shared.on_failed_lookup();
   }
 }
 
 void Interceptor::note_success(const RequestKind& kind, const RequestContext& context) {
-  if (retried_ == &kind) seen.retries.end_attempts();
+  if (retried_ == &kind) seen.wire().retries.end_attempts();
   if (!takes_over(kind, context)) return;
 
-  seen.idle_faults.erase(shared.paused_write->fault->id);
+  seen.problems().idle_faults.erase(shared.paused_write->fault->id);
   shared.paused_write.reset();
   shared.taken_over = run.world.now();
   reachable(takeover_probe);
@@ -104,7 +111,7 @@ void Interceptor::note_success(const RequestKind& kind, const RequestContext& co
 void Interceptor::await_takeover(const FaultSpec& pause) {
   const RequestKind* write = kind_with_probe(pause.when);
   ENSURE(write != nullptr);
-  seen.idle_faults.insert(pause.id);
+  seen.problems().idle_faults.insert(pause.id);
   shared.paused_write = {&pause, after(run.world.now(), pause.lasts->low), start,
                          shared.last_reached.at(&write->before).context};
 }
@@ -113,7 +120,8 @@ bool Interceptor::takes_over(const RequestKind& kind, const RequestContext& cont
   if (!shared.paused_write || run.is_over()) return false;
   const auto& [fault, until, paused_start, paused] = *shared.paused_write;
   // Only the trace of the paused instance's application has the fault.
-  const bool is_other_instance = seen.idle_faults.contains(fault->id) && start != paused_start;
+  const bool is_other_instance =
+      seen.problems().idle_faults.contains(fault->id) && start != paused_start;
   return is_other_instance && run.world.now() < until && kind.has_probe(fault->when) &&
          context.subject() == paused.subject() &&
          std::ranges::find_first_of(context.inputs, paused.inputs) != context.inputs.end();
@@ -133,18 +141,20 @@ Result<Reached> Interceptor::reach(const Probe& probe, std::int32_t server_id,
   const Time now = run.world.now();
   const std::uint64_t occurrence = next_occurrence(probe);
   Reached& last = shared.last_reached[&probe];
-  Reached reached{now, std::max(seen.began, last.at), occurrence, std::move(context), server_id};
+  Reached reached{now, std::max(seen.run().began, last.at), occurrence, std::move(context),
+                  server_id};
   last = reached;
   if (shared.is_preparing) return reached;
-  if (const auto found = seen.rows.find(reached.context.row); found != seen.rows.end()) {
+  if (const auto found = seen.wire().rows.find(reached.context.row);
+      found != seen.wire().rows.end()) {
     RequestRow& row = found->second;
     std::vector<Time>& times = &probe == &row.kind->before ? row.before : row.after;
     if (row.kind->has_probe(probe.name) && times.size() < output_records_max) times.push_back(now);
   }
 
-  if (const std::optional<Time> until = shared.hold_until
-                                            ? shared.hold_until(probe, reached, seen.starts[start])
-                                            : std::nullopt) {
+  if (const std::optional<Time> until =
+          shared.hold_until ? shared.hold_until(probe, reached, seen.processes().starts[start])
+                            : std::nullopt) {
     TRY(delay(*until - now));
     return reached;
   }
@@ -161,7 +171,7 @@ std::uint64_t Interceptor::next_occurrence(const Probe& probe) const {
 
 void Interceptor::inject(const FaultSpec& fault) {
   if (fault.kind == FaultKind::pause) return await_takeover(fault);
-  if (fault.latency) seen.idle_faults.insert(fault.id);
+  if (fault.latency) seen.problems().idle_faults.insert(fault.id);
   shared.rows_hit.try_emplace(fault.id);
 
   // Not each request to a server of --with can be made to fail.
@@ -169,7 +179,7 @@ void Interceptor::inject(const FaultSpec& fault) {
   const bool is_server_error = gives_error(fault.kind) && target != nullptr &&
                                std::ranges::count(cluster().request_kinds(), target) == 0;
   if (fault.kind == FaultKind::refuse_record || fault.form == one_record_form || is_server_error)
-    seen.idle_faults.insert(fault.id);
+    seen.problems().idle_faults.insert(fault.id);
   if (!fault.lasts) return waiting_faults_.push_back(&fault);
   shared.lasting_errors.emplace_back(&fault, after(run.world.now(), fault.lasts->low));
 }
@@ -194,7 +204,7 @@ const FaultSpec* Interceptor::take_fault(const std::string& row,
 
   const FaultSpec* fault = *found;
   waiting_faults_.erase(found);
-  if (fault->latency) seen.idle_faults.erase(fault->id);
+  if (fault->latency) seen.problems().idle_faults.erase(fault->id);
   if (fault->latency && gives_error(fault->kind)) error_latency_ = fault->latency->low;
   return fault;
 }
@@ -228,7 +238,7 @@ Result<> Interceptor::delay(Duration latency) {
 Result<> Interceptor::delay_response(const FaultSpec& fault, const RequestKind& kind,
                                      RequestId request) {
   TRY(delay(fault.latency->low));
-  if (kind.purpose == Purpose::fetch) seen.late_arrivals[request] = fault.latency->low;
+  if (kind.purpose == Purpose::fetch) seen.wire().late_arrivals[request] = fault.latency->low;
   return {};
 }
 

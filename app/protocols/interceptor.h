@@ -8,7 +8,7 @@
 #include <deque>
 #include <functional>
 #include <set>
-#include "app/trace/trace.h"
+#include "app/trace/trace_view.h"
 #include "harness/run/run.h"
 #include "runtime/sync.h"
 
@@ -60,14 +60,14 @@ struct Interception {
   struct PausedWrite {
     const FaultSpec* fault = nullptr;
     Time until{};
-    std::size_t start = 0;  // An index into AppTrace::starts.
+    std::size_t start = 0;  // An index into ProcessTrace::starts.
     RequestContext context{};
   };
   std::optional<PausedWrite> paused_write{};
   std::optional<Time> taken_over{};
 
   struct OpenTransaction {
-    std::size_t first_call = 0;  // An index into AppTrace::calls.
+    std::size_t first_call = 0;  // An index into WireTrace::calls.
     std::set<std::size_t> inputs{};
   };
   /// See WireRequest::transaction. A later process may complete an upload.
@@ -80,7 +80,7 @@ class Interceptor {
  public:
   /// The interceptor belongs to the last entry of `seen.starts`. Requires: all arguments outlive
   /// it.
-  Interceptor(Env& its_env, const Run& its_run, AppTrace& trace, Interception& of_run);
+  Interceptor(Env& its_env, const Run& its_run, ConnectionView trace, Interception& of_run);
 
   /// Fires `probe` and pauses briefly. Returns the times of this and the previous occurrence; a
   /// fault armed between them hits this one. `server_id` is the probe's subject. Suspends. Errors:
@@ -146,7 +146,7 @@ class Interceptor {
 
   Env& env;
   const Run& run;
-  AppTrace& seen;
+  ConnectionView seen;
   Interception& shared;
   const std::size_t start;
   std::string row_prefix{};  // It names the application, if the test has several.

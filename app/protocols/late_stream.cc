@@ -29,7 +29,7 @@ struct LateStream::Link {
     if (is_http2) unsent += http2.release();
     const bool is_open = !inner->peer_has_ended();
     TRY(flush());
-    if (is_open) interceptor.seen.late_arrivals[request] = latency;
+    if (is_open) interceptor.seen.wire().late_arrivals[request] = latency;
     if (!is_closed) return {};
     TRY(interceptor.delay(time_to_serve));
     return inner->shutdown_write();

@@ -10,6 +10,7 @@
 #include "app/protocols/wire_protocol.h"
 #include "app/protocols/write_detector.h"
 #include "app/trace/statement.h"
+#include "app/trace/trace_view.h"
 #include "base/text.h"
 
 namespace faultline::harness {
@@ -26,7 +27,7 @@ class ServerConnection final : public InterceptedStream {
         watcher_(std::move(watcher)),
         protocol_(server.kind.make_wire(/*has_queues=*/watcher_ != nullptr)),
         link_(interceptor, server, this->inner()) {
-    if (seen_.traffic.is_counted) protocol_->traffic = &traffic_;
+    if (seen_.wire().traffic.is_counted) protocol_->traffic = &traffic_;
   }
 
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time) override {
@@ -37,13 +38,14 @@ class ServerConnection final : public InterceptedStream {
     const bool is_first_write = bytes_sent_ == 0;
     note_libraries(bytes);
     traffic_.set_time(now());
-    const std::string question = seen_.detects_writes && awaited_.empty() && !detector_.is_waiting()
-                                     ? protocol_->row_count_request(bytes)
-                                     : "";
+    const std::string question =
+        seen_.wire().detects_writes && awaited_.empty() && !detector_.is_waiting()
+            ? protocol_->row_count_request(bytes)
+            : "";
     std::vector<WireRequest> requests = protocol_->read_requests(bytes);
     if (const std::string foreign = protocol_->foreign_protocol();
         !foreign.empty() && watcher_ != nullptr)
-      seen_.interference.unreadable.insert(server_.node.name() + " in " + foreign);
+      seen_.wire().interference.unreadable.insert(server_.node.name() + " in " + foreign);
     bytes.insert(0, std::exchange(held_, {}));
     if (requests.empty() && protocol_->has_partial_request() && !protocol_->awaits_continue()) {
       held_ = std::move(bytes);
@@ -127,7 +129,7 @@ class ServerConnection final : public InterceptedStream {
 
   struct Awaited {
     ServerCall* call = nullptr;  // This is null for request_kinds::other_request.
-    std::size_t index = 0;       // Of the call in AppTrace::calls.
+    std::size_t index = 0;       // Of the call in WireTrace::calls.
     Reached before{};
     std::string key{};  // This member and the next are those of WireRequest.
     bool blocks = false;
@@ -151,7 +153,7 @@ class ServerConnection final : public InterceptedStream {
     constexpr std::size_t searched_bytes_max = 256 << 10;
     if (std::exchange(bytes_sent_, bytes_sent_ + sent.size()) > searched_bytes_max) return;
     for (const auto& [name, bytes] : server_.kind.libraries) {
-      if (sent.find(bytes) != std::string_view::npos) seen_.libraries.emplace(name);
+      if (sent.find(bytes) != std::string_view::npos) seen_.wire().libraries.emplace(name);
     }
   }
 
@@ -242,20 +244,20 @@ class ServerConnection final : public InterceptedStream {
   }
 
   Awaited record(const RequestKind* kind, const std::string& text, const std::string& data) {
-    if (kind == nullptr || seen_.calls.size() >= output_records_max) return {};
+    if (kind == nullptr || seen_.wire().calls.size() >= output_records_max) return {};
 
     const auto kept = [this](const std::string& whole) {
-      return one_line(whole,
-                      seen_.calls.size() < whole_calls_max ? whole_call_bytes_max : text_bytes_max);
+      return one_line(whole, seen_.wire().calls.size() < whole_calls_max ? whole_call_bytes_max
+                                                                         : text_bytes_max);
     };
-    if (!transaction_) transaction_ = seen_.calls.size();
-    ServerCall& call = seen_.calls.emplace_back(
+    if (!transaction_) transaction_ = seen_.wire().calls.size();
+    ServerCall& call = seen_.wire().calls.emplace_back(
         ServerCall{.start = interceptor().start,
                    .server = server_.node.name(),
                    .kind = kind,
                    .text = kept(text),
                    .data = kept(data),
-                   .inputs = seen_.identity.input_ids().distinct_in(text + " " + data),
+                   .inputs = seen_.outputs().identity.input_ids().distinct_in(text + " " + data),
                    .transaction = *transaction_,
                    .occurrence = interceptor().next_occurrence(kind->before),
                    .sent = now(),
@@ -263,7 +265,7 @@ class ServerConnection final : public InterceptedStream {
     if (is_http(*kind)) call.request_line = text.substr(0, whole_call_bytes_max);
     if (call.kind == &request_kinds::sql_commit)
       call.inputs.insert(call.inputs.end(), uncommitted_.begin(), uncommitted_.end());
-    return {&call, seen_.calls.size() - 1};
+    return {&call, seen_.wire().calls.size() - 1};
   }
 
   void join_transaction(Awaited& awaited, const std::string& name) {
@@ -285,24 +287,24 @@ class ServerConnection final : public InterceptedStream {
     // The transactions of a service do different things, so each kind has a row for its commit.
     if (request.kind == &request_kinds::sql_write && first_write_.empty()) first_write_ = shape;
     if (request.kind == &request_kinds::sql_commit && !first_write_.empty() &&
-        seen_.system->has_checks)
+        seen_.run().system->has_checks)
       shape += " of " + first_write_;
     const bool is_hidden_write =
         request.kind == &request_kinds::sql_read &&
-        seen_.writing_queries.contains(interceptor().row_name(shape, server_.node.name()));
+        seen_.wire().writing_queries.contains(interceptor().row_name(shape, server_.node.name()));
     Awaited awaited = record(is_hidden_write ? &request_kinds::sql_write : request.kind,
                              request.text, request.data);
     awaited.is_one_way = request.is_one_way;
     awaited.key = request.key;
     awaited.blocks = request.blocks;
     awaited.since = now();
-    if (seen_.traffic.is_counted && !protocol_->counts_requests())
+    if (seen_.wire().traffic.is_counted && !protocol_->counts_requests())
       awaited.counted = counted_parts_of(request, server_.kind);
     if (request.is_one_way) traffic_.add_response(awaited.counted, {.has_changed_data = true});
     if (ServerCall* call = awaited.call) {
       if (!request.transaction.empty()) join_transaction(awaited, request.transaction);
       for (const auto& [text, target] : request.items)
-        awaited.items.push_back({seen_.identity.input_ids().distinct_in(text), target});
+        awaited.items.push_back({seen_.outputs().identity.input_ids().distinct_in(text), target});
       call->is_one_way = request.is_one_way;
       call->is_idle = call->kind == &request_kinds::delivery;  // Until it has a message.
       set_last_request(*call->kind);
@@ -314,7 +316,7 @@ class ServerConnection final : public InterceptedStream {
     const std::string row = interceptor().add_row(
         shape, {&kind, server_.node.name(), request.blocks, request.is_one_way});
     if (call != nullptr) call->row = row;
-    if (call == nullptr && !has_response_) seen_.rows.at(row).opens_connections = true;
+    if (call == nullptr && !has_response_) seen_.wire().rows.at(row).opens_connections = true;
     awaited.before = TRY(interceptor().reach(
         kind.before, server_.id,
         call != nullptr ? interceptor().context_of(kind, statement_of(*call), row, call->inputs)
@@ -390,11 +392,12 @@ class ServerConnection final : public InterceptedStream {
     if (watcher_ != nullptr) TRY(watcher_->await_input());
     if (ServerCall* call =
             awaited_.empty() || !awaited_.front().key.empty() ? nullptr : awaited_.front().call) {
-      if (seen_.system->has_checks && call->response.empty() &&
-          seen_.calls.size() < whole_calls_max)
+      if (seen_.run().system->has_checks && call->response.empty() &&
+          seen_.wire().calls.size() < whole_calls_max)
         call->response = one_line(as_text(buffer.first(*count)), whole_call_bytes_max);
-      std::ranges::copy(seen_.identity.input_ids().distinct_in(as_text(buffer.first(*count))),
-                        std::back_inserter(call->returned));
+      std::ranges::copy(
+          seen_.outputs().identity.input_ids().distinct_in(as_text(buffer.first(*count))),
+          std::back_inserter(call->returned));
     }
 
     traffic_.set_time(now());
@@ -469,15 +472,16 @@ class ServerConnection final : public InterceptedStream {
     }
     if (response.failed_items.empty()) return;
     call.item_error = shown(response);
-    seen_.last_server_error = server_.node.name() + " refused an item with " + call.item_error;
+    seen_.wire().last_server_error =
+        server_.node.name() + " refused an item with " + call.item_error;
     interceptor().note_failure(*call.kind, true);
   }
 
   // An HTTP status means little without its request.
   void note_error(const WireResponse& response, const ServerCall* call) {
-    seen_.last_server_error = server_.node.name() + " said: " + shown(response);
+    seen_.wire().last_server_error = server_.node.name() + " said: " + shown(response);
     if (call != nullptr && is_http(*call->kind))
-      seen_.last_server_error += " for " + one_line(call->text, text_bytes_max);
+      seen_.wire().last_server_error += " for " + one_line(call->text, text_bytes_max);
   }
 
   static std::string shown(const WireResponse& response) {
@@ -494,12 +498,13 @@ class ServerConnection final : public InterceptedStream {
     call.has_taken_effect = !has_failed && !response.is_in_transaction;
     // The response to a query never says that it has written, and the same query may also poll.
     const bool is_working_query =
-        !has_failed && seen_.writing_queries.contains(before.context.row) &&
-        (seen_.system->has_checks || !(call.inputs.empty() && call.returned.empty()));
+        !has_failed && seen_.wire().writing_queries.contains(before.context.row) &&
+        (seen_.run().system->has_checks || !(call.inputs.empty() && call.returned.empty()));
     call.has_changed_data = response.has_changed_data || is_working_query;
     // A script need not say that it has written, and the records of a producer have no ids of ours.
-    const bool is_of_producer = seen_.input.empty() && seen_.input_ended && watcher_ != nullptr &&
-                                !seen_.confirmed.empty() && call.is_write() && !has_failed;
+    const bool is_of_producer = seen_.inputs().input.empty() && seen_.inputs().input_ended &&
+                                watcher_ != nullptr && !seen_.processes().confirmed.empty() &&
+                                call.is_write() && !has_failed;
     call.is_idle = call.inputs.empty() && !call.has_changed_data && !is_of_producer &&
                    !(is_commit && has_uncommitted_work_);
     if (!call.is_idle && response.is_in_transaction) {
@@ -513,11 +518,12 @@ class ServerConnection final : public InterceptedStream {
     const Reached after = TRY(interceptor().reach(call.kind->after, server_.id, before.context));
     if (!call.is_idle) interceptor().note_transfer(*call.kind, statement_of(call));
     // The requests of the start and the empty polls get their faults as rows of the matrix.
-    const bool is_at_work = !seen_.input.empty() || seen_.input_ended || !call.inputs.empty();
+    const bool is_at_work =
+        !seen_.inputs().input.empty() || seen_.inputs().input_ended || !call.inputs.empty();
     if ((is_at_work && (!call.is_idle || call.kind->purpose == Purpose::lookup)) ||
         call.kind == &request_kinds::subscribe) {
-      if (!response.is_pushed) seen_.add_moment(call.kind->before, call.server, before);
-      seen_.add_moment(call.kind->after, call.server, after);
+      if (!response.is_pushed) seen_.wire().add_moment(call.kind->before, call.server, before);
+      seen_.wire().add_moment(call.kind->after, call.server, after);
     }
 
     const bool is_lost = faults_.take(FaultKind::lost_response, call) != nullptr;
@@ -554,7 +560,7 @@ class ServerConnection final : public InterceptedStream {
   }
 
   // These members never change.
-  AppTrace& seen_;
+  ConnectionView seen_;
   const ServerEnd server_;
   const std::uint64_t server_starts_;
   const std::unique_ptr<QueueWatcher> watcher_;  // Null if the server has no queues.
@@ -563,10 +569,11 @@ class ServerConnection final : public InterceptedStream {
   // These members change, and exist only in memory.
   ServerLink link_;
   CallFaults faults_{interceptor()};
-  TrafficCounter traffic_{seen_.traffic, static_cast<const Program&>(server_.node.program()).name,
-                          seen_, seen_.identity.input_ids()};
+  TrafficCounter traffic_{seen_.wire().traffic,
+                          static_cast<const Program&>(server_.node.program()).name, seen_.inputs(),
+                          seen_.outputs().identity.input_ids()};
   std::deque<Awaited> awaited_;
-  WriteDetector detector_{*protocol_, seen_.writing_queries};
+  WriteDetector detector_{*protocol_, seen_.wire().writing_queries};
   Time last_empty_poll_{};
   std::size_t bytes_sent_ = 0;
   bool has_response_ = false;

@@ -24,7 +24,7 @@ class QueueWatcher {
   virtual Result<> prepare(const QueueEvent& event) = 0;
   /// Returns when the program may see the bytes that have arrived. Suspends. Errors: cancelled.
   virtual Result<> await_input() = 0;
-  /// `call` is an index into AppTrace::calls. Returns: whether the event delivers a message that
+  /// `call` is an index into WireTrace::calls. Returns: whether the event delivers a message that
   /// the program has itself sent back.
   virtual bool take(const QueueEvent& event, std::optional<std::size_t> call) = 0;
   virtual void on_end() = 0;

@@ -2,6 +2,7 @@
 
 #include <cstring>
 
+#include "app/trace/trace_view.h"
 #include "base/text.h"
 
 namespace faultline::harness {
@@ -88,10 +89,11 @@ bool ServerLink::take_for(std::string_view error, const WireRequest& request) {
 
 // A lasting error is a state of the server, so it hits all kinds of request that can get it.
 bool ServerLink::take_at(std::string_view error, const RequestKind* kind, const std::string& row) {
-  AppTrace& seen = interceptor_.seen;
+  ConnectionView seen = interceptor_.seen;
   PossibleError& possible =
-      seen.possible_errors[{server_, error, kind != nullptr ? kind->before.name : ""}];
-  if (possible.rows.empty() || !seen.first_part_ended) possible.last = interceptor_.run.world.now();
+      seen.wire().possible_errors[{server_, error, kind != nullptr ? kind->before.name : ""}];
+  if (possible.rows.empty() || !seen.inputs().first_part_ended)
+    possible.last = interceptor_.run.world.now();
   possible.rows.insert(row);
 
   const FaultSpec* fault = interceptor_.take_fault(row, [&](const FaultSpec& one) {
@@ -104,7 +106,7 @@ bool ServerLink::take_at(std::string_view error, const RequestKind* kind, const 
 
 void ServerLink::note_given(std::string_view error) {
   ENSURE(taken_.contains(error));
-  interceptor_.seen.idle_faults.erase(taken_.at(error)->id);
+  interceptor_.seen.problems().idle_faults.erase(taken_.at(error)->id);
 }
 
 }  // namespace faultline::harness

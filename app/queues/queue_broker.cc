@@ -5,6 +5,7 @@
 #include "app/check/time_skip.h"
 #include "app/model/applications.h"
 #include "app/queues/queue_server.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 namespace {
@@ -17,11 +18,11 @@ constexpr Duration usual_poll_interval = 1s;
 
 class QueueClient final : public BrokerClient {
  public:
-  QueueClient(QueueServer& server, const Program& program, AppTrace& trace)
+  QueueClient(QueueServer& server, const Program& program, InputView trace)
       : inputs_(server.names_among(program.reads)),
-        log_(std::make_shared<QueueLog>(server.program(), inputs_, trace.identity)),
+        log_(std::make_shared<QueueLog>(server.program(), inputs_, trace.outputs().identity)),
         use_{server, program, trace, *log_} {
-    trace.logs.push_back(log_);
+    trace.wire().logs.push_back(log_);
   }
 
   bool carries(const IoChannel& channel) const override {
@@ -40,7 +41,7 @@ class QueueClient final : public BrokerClient {
   }
 
   std::unique_ptr<InputWriter> open(Env& env) override { return queue_writer(env, use_); }
-  InputProgress progress() override { return log_->progress(use_.trace); }
+  InputProgress progress() override { return log_->progress(use_.trace.processes()); }
 
   bool is_acknowledged(const Receipt& receipt) const override {
     if (receipt.is_offset || !receipt.queue.starts_with(log_->prefix)) return false;
@@ -61,18 +62,19 @@ class QueueClient final : public BrokerClient {
   Duration room_for_skip(Time now) const override {
     Duration room = Duration::max();
     for (const auto& [connection, read] : log_->blocking_reads) {
-      const Duration left = read.event.timeout - use_.trace.skipped.between(read.at + 1ns, now);
+      const Duration left =
+          read.event.timeout - use_.trace.run().skipped.between(read.at + 1ns, now);
       if (left > Duration{}) room = std::min(room, std::max(left, skip_step_min));
       if (left <= Duration{} && left > -skip_step_min) return {};
     }
 
     // A program that polls may count its polls, as Dramatiq does until it looks for dead workers.
     // So after the end of a process, the skips must not make the polls rarer.
-    const bool is_only_store =
-        use_.trace.system->has_checks && inputs_.empty() &&
-        !use_.trace.moments.contains({request_kinds::delivery.after.name, use_.server.node.name()});
+    const bool is_only_store = use_.trace.run().system->has_checks && inputs_.empty() &&
+                               !use_.trace.wire().moments.contains(
+                                   {request_kinds::delivery.after.name, use_.server.node.name()});
     const bool polls = log_->rules.is_polled && !is_only_store && log_->blocking_reads.empty();
-    return polls && use_.trace.starts.size() > 1 ? usual_poll_interval : room;
+    return polls && use_.trace.processes().starts.size() > 1 ? usual_poll_interval : room;
   }
 
   void sum_up(bool) override {
@@ -81,7 +83,7 @@ class QueueClient final : public BrokerClient {
       log_->last_restart = use_.server.run.world.now();
     }
 
-    ClientFacts& facts = use_.trace.client;
+    ClientFacts& facts = use_.trace.wire().client;
     facts.timeouts.shortest = std::min(facts.timeouts.shortest, log_->shortest_timeout);
     facts.timeouts.redelivery = std::max(facts.timeouts.redelivery, log_->redelivery_timeout);
     facts.last_transfer = std::max(facts.last_transfer, log_->last_transfer);
@@ -94,13 +96,16 @@ class QueueClient final : public BrokerClient {
                                                           !progress().is_acknowledged());
   }
 
-  bool is_after_faults() const { return use_.server.run.is_over() || use_.trace.is_catching_up; }
+  bool is_after_faults() const {
+    return use_.server.run.is_over() || use_.trace.run().is_catching_up;
+  }
 
   /// Asks the server about input that does not move. A transient queue, a delivery limit or a lost
   /// response makes it disappear without an event on the wire. Suspends.
   Result<> look_for_gone_input() {
     const Time asked_at = use_.server.run.world.now();
-    if (use_.trace.ended != Time{} || asked_at - log_->last_transfer < count_interval) return {};
+    if (use_.trace.run().ended != Time{} || asked_at - log_->last_transfer < count_interval)
+      return {};
 
     for (const std::string& name : inputs_) {
       const auto is_in_question = [&](const TrackedMessage& message) {
@@ -167,7 +172,7 @@ class QueueBroker final : public MessageBroker {
                                             static_cast<void>(watch(env));
                                           }}} {}
 
-  std::unique_ptr<BrokerClient> client(const Program& program, AppTrace& trace) override {
+  std::unique_ptr<BrokerClient> client(const Program& program, InputView trace) override {
     auto made = std::make_unique<QueueClient>(server_, program, trace);
     clients_.push_back(made.get());
     return made;

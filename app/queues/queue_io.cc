@@ -77,7 +77,7 @@ class QueueWriter final : public InputWriter {
 
     left = std::move(refused);
     if (!left.empty()) return fail(name, reply.error);
-    RequestProgress& requests = use_.trace.requests;
+    RequestProgress& requests = use_.trace.inputs().requests;
     requests = {
         .last_failure = {}, .refused = requests.refused, .unconfirmed = requests.unconfirmed};
     return {};
@@ -92,7 +92,8 @@ class QueueWriter final : public InputWriter {
     if (!input.is_damaged) message.inputs = {input.number};
     message.is_transient = use_.log.rules.is_transient != nullptr && !input.recorded.empty() &&
                            use_.log.rules.is_transient(input.recorded.back());
-    if (!is_stored && !input.is_damaged) use_.trace.requests.unconfirmed.insert(input.number);
+    if (!is_stored && !input.is_damaged)
+      use_.trace.inputs().requests.unconfirmed.insert(input.number);
 
     const std::size_t index = use_.log.add(std::move(message));
     on_fed(input, {input.record.topic, static_cast<std::int64_t>(index), /*is_offset=*/false});
@@ -109,7 +110,7 @@ class QueueWriter final : public InputWriter {
   }
 
   Result<> fail(const std::string& name, const std::string& reason) {
-    RequestProgress& requests = use_.trace.requests;
+    RequestProgress& requests = use_.trace.inputs().requests;
     requests.is_waiting = true;
     ++requests.failed_in_row;
     requests.last_failure = fmt::format("could not be sent to '{}', because {}", name, reason);

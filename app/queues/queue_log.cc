@@ -267,7 +267,7 @@ bool QueueLog::is_acknowledged(const TrackedMessage& message) const {
   return message.is_gone || (message.waiting == 0 && std::ranges::none_of(message.holds, is_held));
 }
 
-InputProgress QueueLog::progress(const AppTrace& trace) const {
+InputProgress QueueLog::progress(const ProcessTrace& trace) const {
   const auto is_alive = [&](const auto& hold) { return !trace.starts[hold.second.start].ended; };
   InputProgress sum;
   for (const TrackedMessage& message : messages) {

@@ -15,9 +15,9 @@ namespace faultline::harness {
 /// Who has caused an event, and when.
 struct QueueOrigin {
   Time at{};
-  std::size_t start = 0;  // An index into AppTrace::starts.
+  std::size_t start = 0;  // An index into ProcessTrace::starts.
   std::size_t connection = 0;
-  std::optional<std::size_t> call{};  // An index into AppTrace::calls.
+  std::optional<std::size_t> call{};  // An index into WireTrace::calls.
 };
 
 /// An event without its body.
@@ -73,7 +73,7 @@ class QueueLog final : public ServerLog {
   bool is_acknowledged(const TrackedMessage& message) const;
   /// Returns whether only the server can tell if it still has the message.
   bool is_in_question(const TrackedMessage& message) const;
-  InputProgress progress(const AppTrace& trace) const;
+  InputProgress progress(const ProcessTrace& trace) const;
   /// Returns the program's subscription that gets the messages for `name`, or nullptr.
   const QueueEvent* subscription_for(const std::string& name) const;
   bool was_restarted_after(Time at) const { return last_restart && *last_restart > at; }
@@ -97,7 +97,7 @@ class QueueLog final : public ServerLog {
   std::map<std::string, QueueEvent> destinations;
   std::set<std::pair<std::string, std::string>> bindings;  // A queue and its route.
   std::optional<QueueEvent> missed;           // Unless the program has then created it.
-  std::set<std::size_t> transient_publishes;  // Indices into AppTrace::calls.
+  std::set<std::size_t> transient_publishes;  // Indices into WireTrace::calls.
 
   /// The end of the program's last subscription, unless it has subscribed again.
   std::optional<QueueMove> cancellation;

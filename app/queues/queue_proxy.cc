@@ -2,6 +2,7 @@
 // that the program uses without declaring it.
 
 #include "app/queues/queue_server.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 namespace {
@@ -33,12 +34,13 @@ class LogWatcher final : public QueueWatcher {
   }
 
   bool take(const QueueEvent& event, std::optional<std::size_t> call) override {
-    AppTrace& trace = use_.trace;
-    if (trace.ended != Time{}) return false;
+    InputView trace = use_.trace;
+    if (trace.run().ended != Time{}) return false;
     const std::vector<const TrackedMessage*> messages = use_.log.take(event, origin(call));
     if (messages.empty()) return false;
-    if (call) trace.calls[*call].handles_input = true;
-    if (call && event.kind == QueueEvent::Kind::acknowledged) note_commit(trace.calls[*call]);
+    if (call) trace.wire().calls[*call].handles_input = true;
+    if (call && event.kind == QueueEvent::Kind::acknowledged)
+      note_commit(trace.wire().calls[*call]);
 
     const std::vector<QueueMove>& moves = messages.front()->moves;
     return moves.back().is_delivery() && moves.size() > 1 &&
@@ -46,7 +48,7 @@ class LogWatcher final : public QueueWatcher {
   }
 
   void on_end() override {
-    if (!std::exchange(has_ended_, true) && use_.trace.ended == Time{})
+    if (!std::exchange(has_ended_, true) && use_.trace.run().ended == Time{})
       use_.log.end_connection(origin({}));
   }
 
@@ -56,8 +58,8 @@ class LogWatcher final : public QueueWatcher {
   }
 
   void note_commit(const ServerCall& call) {
-    std::vector<InputCommit>& commits = use_.trace.commits;
-    const std::size_t records = use_.log.progress(use_.trace).acknowledged;
+    std::vector<InputCommit>& commits = use_.trace.wire().commits;
+    const std::size_t records = use_.log.progress(use_.trace.processes()).acknowledged;
     if (std::exchange(last_commit_, &call) == &call && !commits.empty()) {
       commits.back().records = records;
     } else {

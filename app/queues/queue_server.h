@@ -4,6 +4,7 @@
 #include "app/io/message_broker.h"
 #include "app/queues/client_process.h"
 #include "app/queues/queue_log.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
@@ -29,7 +30,7 @@ struct QueueServer {
 struct QueueUse {
   QueueServer& server;
   const Program& program;
-  AppTrace& trace;
+  InputView trace;
   QueueLog& log;
 };
 

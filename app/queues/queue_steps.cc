@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include "app/queues/queue_log.h"
+#include "app/trace/trace_view.h"
 #include "harness/faults/words.h"
 
 namespace faultline::harness {
@@ -106,17 +107,17 @@ Step meaning_of(const QueueLog& log, const TrackedMessage& message, const QueueE
           .add(Trait::by_position, event.is_transient || (event.kind == read && !is_by_script)));
 }
 
-Step step_of(const QueueLog& log, const AppTrace& trace, const TrackedMessage& message,
-             const QueueMove& move) {
+Step step_of(const QueueLog& log, TraceView<const ProcessTrace, const WireTrace> trace,
+             const TrackedMessage& message, const QueueMove& move) {
   Step step = meaning_of(log, message, move.event);
   step.at = move.at;
-  step.start = step.action == Action::dropped ? trace.start_at(move.at) : move.start;
+  step.start = step.action == Action::dropped ? trace.processes().start_at(move.at) : move.start;
   step.traits.add(Trait::queued);
   step.kind = &log.kind;
   step.server = log.server;
   if (!move.call) return step;
 
-  const ServerCall& call = trace.calls[*move.call];
+  const ServerCall& call = trace.wire().calls[*move.call];
   if (!move.is_delivery()) step.at = call.sent;
   step.request = &call;
   step.responded = call.responded;
@@ -196,15 +197,17 @@ std::optional<Step> abandonment_in(const QueueLog& log) {
 
 /// Returns the program's last request to a polled server, if it has failed in the first half of the
 /// stall or before. A program that still retries has a later one.
-const ServerCall* final_refusal_in(const QueueLog& log, const AppTrace& trace, Time since) {
-  const auto last = std::find_if(trace.calls.rbegin(), trace.calls.rend(),
+const ServerCall* final_refusal_in(const QueueLog& log,
+                                   TraceView<const RunTrace, const WireTrace> trace, Time since) {
+  const auto last = std::find_if(trace.wire().calls.rbegin(), trace.wire().calls.rend(),
                                  [&](const ServerCall& call) { return call.server == log.server; });
-  if (!log.rules.is_polled || last == trace.calls.rend() || last->error.empty()) return nullptr;
-  return last->sent - since < trace.ended - last->sent ? &*last : nullptr;
+  if (!log.rules.is_polled || last == trace.wire().calls.rend() || last->error.empty())
+    return nullptr;
+  return last->sent - since < trace.run().ended - last->sent ? &*last : nullptr;
 }
 
 const ServerCall* subscription_before(const QueueMove& end, const std::string& server,
-                                      const AppTrace& trace) {
+                                      const WireTrace& trace) {
   const ServerCall* last = nullptr;
   for (const ServerCall& call : trace.calls) {
     if (call.kind != &request_kinds::subscribe || call.server != server ||

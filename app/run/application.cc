@@ -14,7 +14,7 @@ constexpr Duration pending_interval = 250ms;
 
 std::vector<std::unique_ptr<BrokerClient>> clients_of(
     std::span<const std::unique_ptr<MessageBroker>> brokers, const Program& program,
-    AppTrace& trace) {
+    InputView trace) {
   std::vector<std::unique_ptr<BrokerClient>> clients;
   for (const std::unique_ptr<MessageBroker>& broker : brokers)
     clients.push_back(broker->client(program, trace));

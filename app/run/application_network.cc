@@ -10,7 +10,7 @@ Result<> ApplicationNetwork::await_own_listener(const Endpoint& peer) {
            dependencies_.services().resolve(peer, 0, program_.name);
   };
   if (borrowed_ports_.contains(peer.port) || !leads_to_other()) return {};
-  if (!interceptor_.seen.system->began)
+  if (!interceptor_.seen.run().system->began)
     TRY(sleep_until(interceptor_.env.clock.now() + listening_time));
   if (leads_to_other()) borrowed_ports_.insert(peer.port);
   return {};
@@ -33,7 +33,7 @@ Result<std::unique_ptr<Stream>> ApplicationNetwork::connect(const Endpoint& peer
           : std::nullopt;
   if (service) dependencies_.services().note_call(*service);
 
-  std::set<std::string>& missing = interceptor_.seen.missing_addresses;
+  std::set<std::string>& missing = interceptor_.seen.wire().missing_addresses;
   const bool is_own =
       peer.host == "localhost" && dependencies_.services().listens(program_.name, peer.port);
   const bool is_missing =
@@ -60,12 +60,12 @@ Result<std::unique_ptr<Stream>> ApplicationNetwork::connect(const Endpoint& peer
 
 Result<std::unique_ptr<Listener>> ApplicationNetwork::listen(const Endpoint& local) {
   if (borrowed_ports_.contains(local.port))
-    interceptor_.seen.failure = Error(
+    interceptor_.seen.problems().failure = Error(
         Errc::invalid_argument, program_.name + " listens on port " + std::to_string(local.port) +
                                     " after its call to localhost has reached another service on "
                                     "that port. Give each service a port of its own");
-  interceptor_.seen.missing_addresses.erase(to_string(Endpoint{"localhost", local.port}));
-  interceptor_.seen.ports.insert(local.port);
+  interceptor_.seen.wire().missing_addresses.erase(to_string(Endpoint{"localhost", local.port}));
+  interceptor_.seen.wire().ports.insert(local.port);
   dependencies_.services().note_listener(program_, local.port);
   return RoutedNetwork::listen(local);
 }

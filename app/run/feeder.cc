@@ -16,14 +16,15 @@ constexpr std::size_t records_for_bursts = 12;
 class Feeder {
  public:
   Feeder(Env& env, const Run& run, const Program& program, std::vector<InputRecord> records,
-         std::span<Input* const> inputs, AppTrace& trace, const FeederHooks& hooks)
+         std::span<Input* const> inputs, TraceView<InputTrace, const WireTrace> trace,
+         const FeederHooks& hooks)
       : env_(env),
         run_(run),
         program_(program),
         records_(std::move(records)),
         hooks_(hooks),
-        trace_(trace),
-        commits_(trace.commits) {
+        trace_(trace.inputs()),
+        commits_(trace.wire().commits) {
     // A program that groups records by their time should find the same groups in each run.
     const std::size_t group_size = (records_.size() + timestamp_groups - 1) / timestamp_groups;
     for (std::size_t i = 0; i < records_.size(); ++i) {
@@ -132,7 +133,7 @@ class Feeder {
 
 Result<> feed_input(Env& env, const Run& run, const Program& program,
                     std::vector<InputRecord> records, std::span<Input* const> inputs,
-                    AppTrace& trace, const FeederHooks& hooks) {
+                    TraceView<InputTrace, const WireTrace> trace, const FeederHooks& hooks) {
   return Feeder(env, run, program, std::move(records), inputs, trace, hooks).feed();
 }
 

@@ -5,6 +5,7 @@
 #include <functional>
 #include <span>
 #include "app/io/input.h"
+#include "app/trace/trace_view.h"
 #include "harness/run/run.h"
 
 namespace faultline::harness {
@@ -26,6 +27,6 @@ struct FeederHooks {
 /// it. Suspends. Errors: those of the inputs and the hooks.
 Result<> feed_input(Env& env, const Run& run, const Program& program,
                     std::vector<InputRecord> records, std::span<Input* const> inputs,
-                    AppTrace& trace, const FeederHooks& hooks);
+                    TraceView<InputTrace, const WireTrace> trace, const FeederHooks& hooks);
 
 }  // namespace faultline::harness

@@ -23,11 +23,13 @@ bool FileProbes::is_needed(const Expectation& expectation) {
 }
 
 std::vector<std::size_t> FileProbes::inputs_in(const FileChange& change) const {
-  return seen_.identity.input_ids().distinct_in(path_of_(change.path) + " " + change.bytes);
+  return seen_.outputs().identity.input_ids().distinct_in(path_of_(change.path) + " " +
+                                                          change.bytes);
 }
 
 void FileProbes::add_evidence(const FileChange& change) {
-  FileEvidence& file = seen_.changed_files.try_emplace(path_of_(change.path), now()).first->second;
+  FileEvidence& file =
+      seen_.files().changed_files.try_emplace(path_of_(change.path), now()).first->second;
   file.last = now();
   ++file.counts[&request_kind_of(change)];
   if (change.is_in_place) ++file.writes_in_place;
@@ -35,8 +37,10 @@ void FileProbes::add_evidence(const FileChange& change) {
 }
 
 bool FileProbes::holds(const FileChange& change) {
-  const bool is_at_work = (!seen_.input.empty() || seen_.input_ended) && seen_.ended == Time{};
-  if (!is_at_work || seen_.changed_files.size() + seen_.file_calls.size() >= file_entries_max)
+  const bool is_at_work =
+      (!seen_.inputs().input.empty() || seen_.inputs().input_ended) && seen_.run().ended == Time{};
+  if (!is_at_work ||
+      seen_.files().changed_files.size() + seen_.files().file_calls.size() >= file_entries_max)
     return false;
   if (expectation_.state_files)
     return expectation_.state_files->contains(shape_of_file(path_of_(change.path)));
@@ -49,8 +53,9 @@ Result<Duration> FileProbes::before(const FileChange& change) {
   const RequestKind& kind = request_kind_of(change);
   const std::string path = path_of_(change.path);
   const std::string shape = shape_of_file(path);
-  const std::uint64_t earlier = seen_.file_calls.empty() ? 0 : seen_.file_calls.back().fingerprint;
-  call_ = &seen_.file_calls.emplace_back(FileCall{
+  const std::uint64_t earlier =
+      seen_.files().file_calls.empty() ? 0 : seen_.files().file_calls.back().fingerprint;
+  call_ = &seen_.files().file_calls.emplace_back(FileCall{
       .start = interceptor_.start,
       .kind = &kind,
       .path = path,
@@ -62,7 +67,7 @@ Result<Duration> FileProbes::before(const FileChange& change) {
   // A thread dump needs the other threads and the signal handlers, which reach() would hold too.
   if (const auto& hold_until = interceptor_.shared.hold_until) {
     const Reached reached{.at = now(), .occurrence = call_->fingerprint};
-    const auto until = hold_until(kind.before, reached, seen_.starts[call_->start]);
+    const auto until = hold_until(kind.before, reached, seen_.processes().starts[call_->start]);
     if (until > now()) return *until - now();
   }
 
@@ -80,8 +85,8 @@ Result<> FileProbes::after(bool has_succeeded) {
   call.has_taken_effect = has_succeeded;
   call.after = TRY(interceptor_.reach(call.kind->after, local_files_id, call.before.context));
   call.has_returned = true;
-  seen_.add_moment(call.kind->before, local_files, call.before);
-  seen_.add_moment(call.kind->after, local_files, call.after);
+  seen_.wire().add_moment(call.kind->before, local_files, call.before);
+  seen_.wire().add_moment(call.kind->after, local_files, call.after);
   return {};
 }
 

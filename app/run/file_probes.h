@@ -3,6 +3,7 @@
 
 #include "app/protocols/interceptor.h"
 #include "app/trace/expectation.h"
+#include "app/trace/trace_view.h"
 #include "sim/process/file_paths.h"
 #include "sim/process/file_watcher.h"
 
@@ -31,7 +32,7 @@ class FileProbes final : public sim::process::FileWatcher {
   void add_evidence(const sim::process::FileChange& change);
 
   Interceptor& interceptor_;
-  AppTrace& seen_ = interceptor_.seen;
+  ConnectionView seen_ = interceptor_.seen;
   const Expectation& expectation_;
   const FilePaths path_of_;
 

@@ -12,7 +12,7 @@ namespace faultline::harness {
 class InputFaults {
  public:
   /// Requires: the arguments outlive this object.
-  InputFaults(const Scenario& scenario, AppTrace& trace, Disturbance& disturbance)
+  InputFaults(const Scenario& scenario, ProblemTrace& trace, Disturbance& disturbance)
       : scenario_(scenario), trace_(trace), disturbance_(disturbance) {}
 
   /// Requires: changes_input(fault.kind), and the fault outlives this object.
@@ -33,7 +33,7 @@ class InputFaults {
                         std::vector<InputRecord>& records, InputWriter& writer);
 
   const Scenario& scenario_;
-  AppTrace& trace_;
+  ProblemTrace& trace_;
   Disturbance& disturbance_;
   std::list<const FaultSpec*> waiting_;
   std::string bad_form_;

@@ -4,12 +4,13 @@
 #include <algorithm>
 #include "app/model/applications.h"
 #include "app/run/file_probes.h"
+#include "app/trace/trace_view.h"
 #include "harness/campaign/program_files.h"
 #include "harness/programs/log_line.h"
 
 namespace faultline::harness {
 
-Instances::Instances(ApplicationContext& context, const Expectation& expectation, AppTrace& trace,
+Instances::Instances(ApplicationContext& context, const Expectation& expectation, View trace,
                      const std::vector<std::unique_ptr<BrokerClient>>& brokers,
                      std::function<bool()> has_work_left)
     : context_(context), expectation_(expectation), trace_(trace), brokers_(brokers) {
@@ -18,7 +19,7 @@ Instances::Instances(ApplicationContext& context, const Expectation& expectation
 
 /// Records an error as this application's failure. Cancellation is ignored.
 void Instances::check(const Result<>& done) {
-  if (!done && done.error() != Errc::cancelled) trace_.failure = done.error();
+  if (!done && done.error() != Errc::cancelled) trace_.problems().failure = done.error();
 }
 
 std::optional<Error> Instances::failure() const {
@@ -30,7 +31,7 @@ std::optional<Error> Instances::failure() const {
       error.detail += ". Pass --real-time to run it without the simulator";
     return error;
   }
-  return trace_.failure;
+  return trace_.problems().failure;
 }
 
 void Instances::add(const std::string& name, const std::function<bool()>& has_work_left) {
@@ -61,7 +62,7 @@ void Instances::add(const std::string& name, const std::function<bool()>& has_wo
                                      const auto& run) { return run_process(env, name, run); },
       .take_line = take_line,
       .has_work_left = has_work_left,
-      .starts = &trace_.starts,
+      .starts = &trace_.processes().starts,
       .subjects = {about_program()},
       .is_spare = std::ssize(nodes_) >= program_.count};
 
@@ -102,18 +103,19 @@ Result<sim::process::Exit> Instances::run_process(Env& env, const std::string& n
 
 void Instances::on_line(const ProgramNode& node, sim::process::Output output,
                         std::string_view line) {
-  if (trace_.written.size() + trace_.confirmed.size() >= output_records_max)
+  if (trace_.outputs().written.size() + trace_.processes().confirmed.size() >= output_records_max)
     return check(too_much_output());
 
-  if (std::optional<std::string> id = trace_.identity.confirmed_by(line)) {
+  if (std::optional<std::string> id = trace_.outputs().identity.confirmed_by(line)) {
     const std::size_t start = networks_.at(node.name()).lock()->interceptor().start;
-    trace_.first_confirmations.try_emplace(*id, now(), start);
-    if (trace_.confirmed.emplace(start, *std::move(id)).second) trace_.last_confirmation = now();
+    trace_.processes().first_confirmations.try_emplace(*id, now(), start);
+    if (trace_.processes().confirmed.emplace(start, *std::move(id)).second)
+      trace_.processes().last_confirmation = now();
   }
   note_error(line);
-  if (context_.on_line) context_.on_line(trace_, line);
+  if (context_.on_line) context_.on_line(trace_.all(), line);
   if (output == sim::process::Output::standard && has_item(program_.writes, standard_output))
-    trace_.add_written({/*output=*/"", /*key=*/"", std::string(line), now()});
+    trace_.outputs().add_written({/*output=*/"", /*key=*/"", std::string(line), now()});
 }
 
 // The source lines of a stack trace are indented.
@@ -124,7 +126,7 @@ void Instances::note_error(std::string_view line) {
       R"((Error|Exception|WARN|WARNING)\b|\b(?i:error|fatal|panic|failed)\b|^%[0-3]\|)",
       RE2::Latin1);
   static const RE2 harmless(R"(\b(INFO|DEBUG|TRACE)\b|level"?[=:] ?"?(info|debug))", RE2::Latin1);
-  std::vector<ErrorLine>& known = trace_.error_lines;
+  std::vector<ErrorLine>& known = trace_.processes().error_lines;
   if (known.size() == lines_max || line.starts_with(' ') || line.starts_with('\t') ||
       !RE2::PartialMatch({line.data(), line.size()}, error) ||
       RE2::PartialMatch({line.data(), line.size()}, harmless))
@@ -145,7 +147,7 @@ void Instances::take_assertions(const ProgramNode& node) {
   const std::string lines = node.machine()->take_file(assertions_file, assertions_bytes_max);
   if (lines.size() == assertions_bytes_max)
     check(Error(Errc::too_large, "the program writes more than 4 MiB of assertions"));
-  read_assertions(lines, trace_.assertions);
+  read_assertions(lines, trace_.processes().assertions);
 }
 
 bool Instances::on_fault(const FaultSpec& fault, const std::string& node) {
@@ -163,7 +165,7 @@ bool Instances::on_fault(const FaultSpec& fault, const std::string& node) {
     const bool is_alone =
         std::ranges::count(context_.run.scenario.faults, fault.turn, &FaultSpec::turn) == 1;
     if (is_alone && !networks_[node].expired())
-      trace_.mere_stops.push_back(networks_[node].lock()->interceptor().start);
+      trace_.processes().mere_stops.push_back(networks_[node].lock()->interceptor().start);
     instance->stop(fault.restart_after->low);
   } else if (const std::shared_ptr<ApplicationNetwork> network = networks_[node].lock()) {
     network->inject(fault);
@@ -174,7 +176,7 @@ bool Instances::on_fault(const FaultSpec& fault, const std::string& node) {
 void Instances::add_instance(const FaultSpec& fault) {
   const auto spare = std::ranges::find_if(nodes_, &ProgramNode::is_unused_spare);
   if (spare == nodes_.end()) {
-    trace_.idle_faults.insert(fault.id);
+    trace_.problems().idle_faults.insert(fault.id);
     return;
   }
   spare->start_spare();
@@ -248,14 +250,15 @@ void Instances::remove() {
     node.remove();
     take_assertions(node);
     sim::process::MachineNotes notes = node.notes();
-    trace_.was_preempted = trace_.was_preempted || notes.was_preempted;
-    trace_.start_calls = std::max(trace_.start_calls, notes.start_calls);
-    trace_.missing_addresses.merge(notes.unknown_hosts);
-    if (!trace_.changed_files.empty())
-      std::ranges::transform(notes.read_paths,
-                             std::inserter(trace_.read_files, trace_.read_files.end()),
-                             FilePaths(program_.directory));
-    trace_.opened_files.merge(notes.read_paths);
+    trace_.processes().was_preempted = trace_.processes().was_preempted || notes.was_preempted;
+    trace_.processes().start_calls = std::max(trace_.processes().start_calls, notes.start_calls);
+    trace_.wire().missing_addresses.merge(notes.unknown_hosts);
+    if (!trace_.files().changed_files.empty())
+      std::ranges::transform(
+          notes.read_paths,
+          std::inserter(trace_.files().read_files, trace_.files().read_files.end()),
+          FilePaths(program_.directory));
+    trace_.processes().opened_files.merge(notes.read_paths);
   }
 }
 

@@ -5,6 +5,7 @@
 #include "app/run/thread_dumper.h"
 #include "app/trace/expectation.h"
 #include "app/trace/kept_files.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
@@ -25,9 +26,13 @@ struct ApplicationContext {
 
 class Instances {
  public:
+  /// The processes print output, and their connections and files are watched.
+  using View =
+      TraceView<ProcessTrace, OutputTrace, WireTrace, FileTrace, ProblemTrace, const AppTrace>;
+
   /// Adds the nodes. A consumer that exits with status 0 is started again if `has_work_left`
   /// returns true. Requires: the arguments outlive the world's run.
-  Instances(ApplicationContext& context, const Expectation& expectation, AppTrace& trace,
+  Instances(ApplicationContext& context, const Expectation& expectation, View trace,
             const std::vector<std::unique_ptr<BrokerClient>>& brokers,
             std::function<bool()> has_work_left);
   Instances(const Instances&) = delete;
@@ -81,7 +86,7 @@ class Instances {
   ApplicationContext& context_;
   const Expectation& expectation_;
   const Program& program_ = expectation_.program;
-  AppTrace& trace_;
+  View trace_;
   const std::vector<std::unique_ptr<BrokerClient>>& brokers_;
 
   std::deque<ProgramNode> nodes_;

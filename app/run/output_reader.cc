@@ -16,11 +16,12 @@ constexpr Duration longest_transaction = 61min;  // The value exceeds transactio
 
 }  // namespace
 
-OutputReader::OutputReader(ApplicationContext& context, const Program& program, AppTrace& trace,
+OutputReader::OutputReader(ApplicationContext& context, const Program& program,
+                           TraceView<OutputTrace, const AppTrace> trace,
                            const std::vector<std::unique_ptr<BrokerClient>>& brokers,
                            const Instances& instances, const std::string& suffix,
                            OutputStream::OnRecord on_record)
-    : context_(context), trace_(trace), own_(trace) {
+    : context_(context), trace_(trace.all()), own_(trace.outputs()) {
   Channels left = program.outputs();
   std::erase_if(left, std::mem_fn(&IoChannel::is_printed));
 

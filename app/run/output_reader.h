@@ -5,6 +5,7 @@
 #include "app/io/message_broker.h"
 #include "app/run/instances.h"
 #include "app/trace/expectation.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
@@ -12,7 +13,8 @@ class OutputReader {
  public:
   /// Adds the nodes, whose names end with `suffix`. `on_record` receives each record of a stream.
   /// Requires: the other arguments outlive the world's run.
-  OutputReader(ApplicationContext& context, const Program& program, AppTrace& trace,
+  OutputReader(ApplicationContext& context, const Program& program,
+               TraceView<OutputTrace, const AppTrace> trace,
                const std::vector<std::unique_ptr<BrokerClient>>& brokers,
                const Instances& instances, const std::string& suffix,
                OutputStream::OnRecord on_record);
@@ -20,7 +22,7 @@ class OutputReader {
   OutputReader& operator=(const OutputReader&) = delete;
 
   void follow_streams();
-  /// Brings AppTrace::output_read_until up to date.
+  /// Brings OutputTrace::output_read_until up to date.
   void note_stream_ends();
 
   // These functions advance the simulation.
@@ -32,7 +34,7 @@ class OutputReader {
   void poll_queries(bool has_consumed);
   /// Runs the queries before a decision, unless they have just run. Returns as run_queries().
   bool refresh();
-  /// Fills in AppTrace::generated. The sequences of `advanced` began at other values than usual.
+  /// Fills in OutputTrace::generated. The sequences of `advanced` began at other values than usual.
   void find_generated_columns(const std::set<SequenceColumn>& advanced);
   /// Waits until the streams have been read to their ends, so that the check sees every record that
   /// the program has confirmed. Requires: the program was removed just now. Errors: timed_out.

@@ -57,7 +57,7 @@ void TurnDriver::pause_until(Time time) {
 bool TurnDriver::has_consumed() {
   if (!is_feeder_idle_ || !steps_.empty()) return false;
   hooks_.update_trace();
-  return trace_.progress.is_acknowledged();
+  return trace_.run().progress.is_acknowledged();
 }
 
 void TurnDriver::drive() {
@@ -67,9 +67,9 @@ void TurnDriver::drive() {
   for (const FaultSpec& fault : context_.run.scenario.faults) {
     const auto turn = static_cast<std::size_t>(fault.turn);
     if (turn >= inputs.size()) {
-      trace_.failure = Error(Errc::invalid_argument,
-                             fmt::format("a fault has turn {}, and the input suffices for {}", turn,
-                                         inputs.size() - 1));
+      trace_.problems().failure = Error(
+          Errc::invalid_argument, fmt::format("a fault has turn {}, and the input suffices for {}",
+                                              turn, inputs.size() - 1));
       return;
     }
     faults[turn].push_back(&fault);
@@ -77,18 +77,18 @@ void TurnDriver::drive() {
   }
 
   wait_until([this] { return is_feeder_idle_; }, Duration::max());
-  for (bool goes_on = true; goes_on && trace_.turns.size() < count;) {
-    TurnTrace turn = take_turn(trace_.turns.size(), faults[trace_.turns.size()]);
+  for (bool goes_on = true; goes_on && trace_.run().turns.size() < count;) {
+    TurnTrace turn = take_turn(trace_.run().turns.size(), faults[trace_.run().turns.size()]);
     turn.period.to = now();
-    turn.longest_backlog_time = std::exchange(trace_.longest_backlog_time, {});
+    turn.longest_backlog_time = std::exchange(trace_.progress().longest_backlog_time, {});
     goes_on = turn.end == End::caught_up || turn.end == End::missed;
-    trace_.turns.push_back(std::move(turn));
+    trace_.run().turns.push_back(std::move(turn));
   }
   context_.faults_overcome = 0;
 
   // No burst is larger than in the baseline.
-  for (std::size_t next = std::max<std::size_t>(trace_.turns.size(), 1) - 1; next < inputs.size();
-       ++next) {
+  for (std::size_t next = std::max<std::size_t>(trace_.run().turns.size(), 1) - 1;
+       next < inputs.size(); ++next) {
     feed(inputs[next].end, false);
     pause_until(now() + pause_between_parts);
   }
@@ -99,13 +99,13 @@ TurnTrace TurnDriver::take_turn(std::size_t number, const Faults& faults) {
   Run& run = context_.run;
   const TurnInput& input = expectation_.turns[number];
   const bool is_checked = !faults.empty() || expectation_.is_baseline();
-  ENSURE(steps_.empty() && trace_.progress.is_acknowledged());
+  ENSURE(steps_.empty() && trace_.run().progress.is_acknowledged());
 
   const std::uint64_t begun_before = context_.faults_overcome = run.faults_begun();
   TurnTrace turn{.period = {now()}};
   if (is_checked && number > 0) await_commit_timer();
   instances_.forget_faults();
-  trace_.retries = {};
+  trace_.wire().retries = {};
   turn.armed = now();
   if (!faults.empty()) run.begin_turn(static_cast<std::int64_t>(number));
   pause_until(now() + arming_time);
@@ -131,15 +131,16 @@ TurnTrace TurnDriver::take_turn(std::size_t number, const Faults& faults) {
 
 // A program that commits on a timer is at risk only if the timer fires while it works.
 void TurnDriver::await_commit_timer() {
-  const InputTiming& timing = trace_.timing;
-  if (!timing.commit_lead || trace_.commits.empty()) return;
-  pause_until(before_next_tick(trace_.commits.back().sent, timing.period,
+  const InputTiming& timing = trace_.inputs().timing;
+  if (!timing.commit_lead || trace_.wire().commits.empty()) return;
+  pause_until(before_next_tick(trace_.wire().commits.back().sent, timing.period,
                                *timing.commit_lead + arming_time, now()));
 }
 
 bool TurnDriver::has_applied(const Faults& faults) const {
-  return std::ranges::none_of(
-      faults, [this](const FaultSpec* one) { return trace_.idle_faults.contains(one->id); });
+  return std::ranges::none_of(faults, [this](const FaultSpec* one) {
+    return trace_.problems().idle_faults.contains(one->id);
+  });
 }
 
 /// Waits until a fault has hit, or the program is done with the burst.
@@ -187,25 +188,25 @@ bool TurnDriver::await_catch_up(std::size_t number, TurnTrace& turn) {
   const auto has_reached = [&](CatchUp::State state) {
     if (!has_consumed()) return false;
     output_.poll_queries(/*has_consumed=*/true);
-    found = catch_up_of(trace_, part, now());
+    found = catch_up_of(trace_.all(), part, now());
     if (found.state >= CatchUp::State::done && output_.refresh())
-      found = catch_up_of(trace_, part, now());
+      found = catch_up_of(trace_.all(), part, now());
     // The query has taken some time, in which input may have been sent back.
     if (!has_consumed()) found = {};
     return found.state >= state;
   };
 
-  trace_.is_catching_up = true;
+  trace_.run().is_catching_up = true;
   const WaitLimits& limits = part.limits;
   wait_until([&] { return has_reached(CatchUp::State::watching); }, limits.standstill);
   if (found.state == CatchUp::State::watching)
     wait_until([&] { return has_reached(CatchUp::State::done); }, limits.retry + limits.stall);
-  trace_.is_catching_up = false;
+  trace_.run().is_catching_up = false;
 
   turn.duplicated = found.duplicated;
   turn.dead_letters = found.dead_letters;
-  if (expectation_.is_baseline()) turn.output = trace_.output;
-  return found.state == CatchUp::State::done && !trace_.unreadable_output;
+  if (expectation_.is_baseline()) turn.output = trace_.outputs().output;
+  return found.state == CatchUp::State::done && !trace_.outputs().unreadable_output;
 }
 
 }  // namespace faultline::harness

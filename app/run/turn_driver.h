@@ -3,6 +3,7 @@
 #pragma once
 
 #include "app/run/output_reader.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
@@ -15,8 +16,10 @@ struct TurnHooks {
 
 class TurnDriver {
  public:
+  using View = TraceView<RunTrace, ProgressTrace, WireTrace, ProblemTrace, const AppTrace>;
+
   /// Requires: the arguments outlive this object.
-  TurnDriver(ApplicationContext& context, const Expectation& expectation, AppTrace& trace,
+  TurnDriver(ApplicationContext& context, const Expectation& expectation, View trace,
              Instances& instances, OutputReader& output, TurnHooks hooks)
       : context_(context),
         expectation_(expectation),
@@ -25,7 +28,7 @@ class TurnDriver {
         output_(output),
         hooks_(std::move(hooks)) {}
 
-  /// Fills in AppTrace::turns, and lets the feeder write all input. Advances the simulation by at
+  /// Fills in RunTrace::turns, and lets the feeder write all input. Advances the simulation by at
   /// most the scenario's duration.
   void drive();
   /// Implements FeederHooks::next_step.
@@ -50,7 +53,7 @@ class TurnDriver {
   // These members never change.
   ApplicationContext& context_;
   const Expectation& expectation_;
-  AppTrace& trace_;
+  View trace_;
   Instances& instances_;
   OutputReader& output_;
   const TurnHooks hooks_;

@@ -1,13 +1,14 @@
 #include "app/trace/behaviour.h"
+#include "app/trace/trace_view.h"
 
 #include <fmt/format.h>
 
 namespace faultline::harness {
 
-std::vector<Behaviour> behaviours_in(const AppTrace& trace, const std::string& application,
-                                     Period period) {
+std::vector<Behaviour> behaviours_in(TraceView<const RunTrace, const WireTrace> trace,
+                                     const std::string& application, Period period) {
   std::vector<Behaviour> all;
-  for (const auto& [moment, times] : trace.moments) {
+  for (const auto& [moment, times] : trace.wire().moments) {
     const auto& [probe, server] = moment;
     std::set<std::string> seen;
     for (const Reached& reached : times) {
@@ -27,8 +28,9 @@ std::vector<Behaviour> behaviours_in(const AppTrace& trace, const std::string& a
       for (const std::string* variant : {&context.path, &situation}) {
         if (!seen.insert(*variant).second) continue;
         all.push_back({fmt::format("{} {} {} {}", application, probe, server, *variant),
-                       std::string(probe), server, application, (reached.at - trace.began).count(),
-                       (reached.previous - trace.began).count(),
+                       std::string(probe), server, application,
+                       (reached.at - trace.run().began).count(),
+                       (reached.previous - trace.run().began).count(),
                        variant == &situation && is_unusual && is_recovery});
       }
     }

@@ -2,7 +2,7 @@
 // request after a refused send. The search counts them, and targets each new one. Pure.
 #pragma once
 
-#include "app/trace/trace.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 
@@ -19,7 +19,7 @@ struct Behaviour {
   bool is_recovery = false;
 };
 
-std::vector<Behaviour> behaviours_in(const AppTrace& trace, const std::string& application,
-                                     Period period = {});
+std::vector<Behaviour> behaviours_in(TraceView<const RunTrace, const WireTrace> trace,
+                                     const std::string& application, Period period = {});
 
 }  // namespace faultline::harness

@@ -28,7 +28,7 @@ struct FileEvidence {
 
 /// One change or sync of a state file.
 struct FileCall {
-  std::size_t start = 0;  // An index into AppTrace::starts.
+  std::size_t start = 0;  // An index into ProcessTrace::starts.
   const RequestKind* kind = nullptr;
   std::string path{};      // If the file is below the program's directory, this is relative.
   std::uint64_t size = 0;  // The bytes that a write has, or that a truncation leaves.

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "app/trace/trace.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 namespace {
@@ -58,14 +58,14 @@ class ScheduleBuilder {
 
 /// Returns the median time between two commits of the first process that commits. The first input
 /// counts as a commit.
-Duration commit_interval_of(const AppTrace& seen) {
+Duration commit_interval_of(TraceView<const RunTrace, const InputTrace, const WireTrace> seen) {
   std::vector<Duration> gaps;
-  Time previous = seen.input.front().written;
+  Time previous = seen.inputs().input.front().written;
   std::optional<std::size_t> committer;
-  for (const InputCommit& commit : seen.commits) {
+  for (const InputCommit& commit : seen.wire().commits) {
     if (commit.sent < previous || committer.value_or(commit.start) != commit.start) continue;
     committer = commit.start;
-    gaps.push_back(seen.skipped.between(std::exchange(previous, commit.sent), commit.sent));
+    gaps.push_back(seen.run().skipped.between(std::exchange(previous, commit.sent), commit.sent));
   }
   if (gaps.empty()) return {};
 
@@ -74,17 +74,17 @@ Duration commit_interval_of(const AppTrace& seen) {
 }
 
 /// Returns the time from the arrival of the input that completes `shares` until its output.
-Duration delay_at(std::size_t shares, const AppTrace& seen) {
+Duration delay_at(std::size_t shares, TraceView<const InputTrace, const OutputTrace> seen) {
   const auto last_of = [&](std::size_t count) {
     return std::max<std::size_t>(count * shares / all_shares, 1) - 1;
   };
-  return seen.output_times[last_of(seen.output_times.size())] -
-         seen.input[last_of(seen.input.size())].written;
+  return seen.outputs().output_times[last_of(seen.outputs().output_times.size())] -
+         seen.inputs().input[last_of(seen.inputs().input.size())].written;
 }
 
 /// Estimates how long the program works on a burst. The time for the backlog includes the start of
 /// its clients, and the time for the first burst includes any earlier work, so the shorter counts.
-Duration burst_time_of(const AppTrace& seen) {
+Duration burst_time_of(TraceView<const InputTrace, const OutputTrace> seen) {
   const Duration by_backlog =
       delay_at(backlog_shares, seen) * std::int64_t{burst_shares} / std::int64_t{backlog_shares};
   const Duration by_burst = delay_at(backlog_shares + flow_shares + burst_shares, seen);

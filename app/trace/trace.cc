@@ -53,12 +53,12 @@ void RunTrace::add_outage(Outage outage) {
   last->to = outage.to;
 }
 
-std::size_t AppTrace::start_at(Time at) const {
+std::size_t ProcessTrace::start_at(Time at) const {
   const auto later = std::ranges::upper_bound(starts, at, {}, &ProgramStart::began);
   return static_cast<std::size_t>(std::max<std::ptrdiff_t>(later - starts.begin() - 1, 0));
 }
 
-const FedRecord* AppTrace::source_of(const checkers::OutputRecord& record) const {
+const FedRecord* InputTrace::source_of(const checkers::OutputRecord& record) const {
   for (const FedRecord& fed : input) {
     if (!record.inputs.empty() && std::ranges::count(fed.inputs, record.inputs.back()) > 0)
       return &fed;

@@ -132,14 +132,13 @@ struct RunTrace {
   std::vector<Outage> outages;
   /// The time of each SIGTERM after which some server could not serve.
   std::set<Time> disrupted_stops;
-  /// The processes that got a SIGTERM which is the only fault of its run or its turn, as indices
-  /// into `starts`.
-  std::vector<std::size_t> mere_stops;
   Disturbance disturbance;  // It is the same for all applications of a run.
   InputProgress progress;
   bool has_finished = false;  // Every instance has exited by itself with status 0.
+};
 
-  // Any part of the run may report these two to it.
+/// Any component of the run may write this part.
+struct ProblemTrace {
   std::optional<Error> failure;  // This error is set if the program could not be run.
   /// The ids of the faults that have begun, and then found no record to which they apply.
   std::set<std::string> idle_faults;
@@ -163,7 +162,13 @@ struct ErrorLine {
 
 /// Instances writes this part (run/instances.h).
 struct ProcessTrace {
+  /// Returns the index of the last process that began until then.
+  std::size_t start_at(Time at) const;
+
   std::deque<ProgramStart> starts;
+  /// The processes that got a SIGTERM which is the only fault of its run or its turn, as indices
+  /// into `starts`.
+  std::vector<std::size_t> mere_stops;
   bool was_preempted = false;  // See MachineNotes for this member and the next.
   std::uint64_t start_calls = 0;
   std::set<std::string> opened_files;  // See MachineNotes::read_paths.
@@ -179,6 +184,9 @@ struct ProcessTrace {
 
 /// The feeder and the writers of the input write this part (run/feeder.h).
 struct InputTrace {
+  /// Returns the input from which an output record was made, if the output quotes that input.
+  const FedRecord* source_of(const checkers::OutputRecord& record) const;
+
   InputTiming timing;  // The timing with which the input was written.
   std::vector<FedRecord> input;
   std::optional<Time> first_part_ended;  // When the first part of the default schedule ended.
@@ -209,7 +217,10 @@ struct OutputTrace {
   std::map<std::string, GeneratedColumns> generated;  // The key is the output.
 };
 
+/// A function takes the one part that it needs, or a TraceView of a few. Only the owner of a trace
+/// may write all of it.
 struct AppTrace : RunTrace,
+                  ProblemTrace,
                   ProgressTrace,
                   ProcessTrace,
                   InputTrace,
@@ -221,10 +232,6 @@ struct AppTrace : RunTrace,
   Time last_input() const { return input.empty() ? began : input.back().written; }
   /// Returns when the program last started, received input or wrote output, or the faults ended.
   Time last_activity() const;
-  /// Returns the index of the last process that began until then.
-  std::size_t start_at(Time at) const;
-  /// Returns the input from which an output record was made, if the output quotes that input.
-  const FedRecord* source_of(const checkers::OutputRecord& record) const;
 };
 
 }  // namespace faultline::harness

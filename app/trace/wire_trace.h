@@ -18,7 +18,7 @@ class ServerLog;
 /// A request with which the program commits input.
 struct InputCommit {
   Time sent{};
-  std::size_t start = 0;  // An index into AppTrace::starts.
+  std::size_t start = 0;  // An index into ProcessTrace::starts.
   /// The number of input records that the program has committed so far, outside of transactions.
   std::size_t records = 0;
   const RequestKind* kind = nullptr;
@@ -60,7 +60,7 @@ struct ClientFacts {
 /// A request from the program to a server other than Kafka, a message that such a server pushes, or
 /// a request that is part of the program's input.
 struct ServerCall {
-  std::size_t start = 0;              // An index into AppTrace::starts.
+  std::size_t start = 0;              // An index into ProcessTrace::starts.
   std::string server{};               // The server's node. Empty for input over HTTP.
   const RequestKind* kind = nullptr;  // Null for an input request.
   std::string text{};
@@ -68,7 +68,7 @@ struct ServerCall {
   /// The inputs whose ids the call contains. A commit has the inputs of its transaction.
   std::vector<std::size_t> inputs{};
   std::vector<std::size_t> returned{};  // The inputs whose ids its response contains.
-  /// All calls of one transaction have the index of its first call in AppTrace::calls.
+  /// All calls of one transaction have the index of its first call in WireTrace::calls.
   std::size_t transaction = 0;
   std::uint64_t occurrence = 0;  // See Reached.
   Time sent{};

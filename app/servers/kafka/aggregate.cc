@@ -7,6 +7,7 @@
 
 #include "app/records/text.h"
 #include "app/servers/kafka/exchanges.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 namespace {
@@ -21,10 +22,11 @@ struct SentValue {
 };
 
 /// Returns the key's inputs in their order, or none if they are in several partitions.
-std::vector<const FedRecord*> inputs_of_key(const AppTrace& trace, const std::string& key) {
-  const std::map<std::size_t, std::string>& keys = trace.identity.input_ids().keys;
+std::vector<const FedRecord*> inputs_of_key(TraceView<const InputTrace, const OutputTrace> trace,
+                                            const std::string& key) {
+  const std::map<std::size_t, std::string>& keys = trace.outputs().identity.input_ids().keys;
   std::vector<const FedRecord*> inputs;
-  for (const FedRecord& fed : trace.input) {
+  for (const FedRecord& fed : trace.inputs().input) {
     const auto own = fed.inputs.size() == 1 ? keys.find(fed.inputs.front()) : keys.end();
     if (own == keys.end() || own->second != key) continue;
     if (fed.is_request() || (!inputs.empty() && inputs[0]->receipt.queue != fed.receipt.queue))
@@ -35,7 +37,7 @@ std::vector<const FedRecord*> inputs_of_key(const AppTrace& trace, const std::st
 }
 
 /// A transaction may be aborted, so a program that uses them has no such values.
-std::vector<SentValue> accepted_values(const AppTrace& trace, const OutputRecord& record) {
+std::vector<SentValue> accepted_values(const WireTrace& trace, const OutputRecord& record) {
   std::vector<SentValue> values;
   for (const Exchange& send : wire_of(trace).exchanges) {
     if (!send.was_carried_out || send.traits.is_transactional) continue;
@@ -50,7 +52,7 @@ std::vector<SentValue> accepted_values(const AppTrace& trace, const OutputRecord
 }
 
 /// Returns the index of the first of the inputs that the process has received.
-std::size_t first_received(const AppTrace& trace, std::size_t start,
+std::size_t first_received(const WireTrace& trace, std::size_t start,
                            const std::vector<const FedRecord*>& inputs) {
   const Exchanges fetches = exchanges_where(trace, [&](const Exchange& one) {
     return one.api == protocol::ApiKey::fetch && one.start == start && one.is_acknowledged();
@@ -62,7 +64,8 @@ std::size_t first_received(const AppTrace& trace, std::size_t start,
 }
 
 /// Returns whether the process has had a reason to give an input up before `send`.
-bool may_have_dropped_input(const AppTrace& trace, const Exchange& send) {
+bool may_have_dropped_input(TraceView<const RunTrace, const ProcessTrace, const WireTrace> trace,
+                            const Exchange& send) {
   const auto is_earlier = [&](const auto& one) {
     return one.start == send.start && one.sent < send.sent;
   };
@@ -73,11 +76,11 @@ bool may_have_dropped_input(const AppTrace& trace, const Exchange& send) {
     return is_earlier(one) && (!one.responded || !one.error.empty());
   };
   const auto is_meanwhile = [&](const Outage& one) {
-    return one.from <= send.sent && trace.starts[send.start].began <= one.to;
+    return one.from <= send.sent && trace.processes().starts[send.start].began <= one.to;
   };
-  return std::ranges::any_of(trace.outages, is_meanwhile) ||
-         std::ranges::any_of(wire_of(trace).exchanges, is_failed_send) ||
-         std::ranges::any_of(trace.calls, is_failed_call);
+  return std::ranges::any_of(trace.run().outages, is_meanwhile) ||
+         std::ranges::any_of(wire_of(trace.wire()).exchanges, is_failed_send) ||
+         std::ranges::any_of(trace.wire().calls, is_failed_call);
 }
 
 }  // namespace

@@ -6,11 +6,12 @@
 #include <cctype>
 #include <tuple>
 
+#include "app/trace/trace_view.h"
 #include "harness/faults/words.h"
 
 namespace faultline::harness {
 
-Exchanges exchanges_where(const AppTrace& seen,
+Exchanges exchanges_where(const WireTrace& seen,
                           const std::function<bool(const Exchange&)>& predicate) {
   Exchanges found;
   for (const Exchange& exchange : wire_of(seen).exchanges) {
@@ -29,7 +30,7 @@ const ProducedBatch* batch_with(const Exchange& exchange, const checkers::Output
   return found == exchange.batches.end() ? nullptr : &*found;
 }
 
-Exchanges sends_of(const AppTrace& seen, const checkers::OutputRecord& record) {
+Exchanges sends_of(const WireTrace& seen, const checkers::OutputRecord& record) {
   return exchanges_where(
       seen, [&](const Exchange& exchange) { return batch_with(exchange, record) != nullptr; });
 }
@@ -54,7 +55,7 @@ std::string offsets_text(const std::vector<OffsetSpan>& offsets) {
   return parts.size() > 3 ? "offsets of " + counted(std::ssize(parts), "partition") : listed(parts);
 }
 
-const Exchange* end_of_transaction(const AppTrace& seen, const Exchange& send) {
+const Exchange* end_of_transaction(const WireTrace& seen, const Exchange& send) {
   const Exchanges ends = exchanges_where(seen, [&](const Exchange& one) {
     return one.api == protocol::ApiKey::end_txn && one.start == send.start && one.sent >= send.sent;
   });
@@ -63,7 +64,7 @@ const Exchange* end_of_transaction(const AppTrace& seen, const Exchange& send) {
   return is_transactional && !ends.empty() ? ends.front() : nullptr;
 }
 
-const Exchange* find_rejoin(const AppTrace& seen, const Exchange& first, const Exchange& second) {
+const Exchange* find_rejoin(const WireTrace& seen, const Exchange& first, const Exchange& second) {
   const Exchanges joins = exchanges_where(seen, [&](const Exchange& one) {
     const bool is_rejoin =
         one.api == protocol::ApiKey::join_group ||
@@ -74,12 +75,13 @@ const Exchange* find_rejoin(const AppTrace& seen, const Exchange& first, const E
   return joins.empty() ? nullptr : joins.back();
 }
 
-std::vector<FailedSend> abandoned_sends(const AppTrace& seen) {
+std::vector<FailedSend> abandoned_sends(
+    TraceView<const RunTrace, const ProcessTrace, const WireTrace> seen) {
   // The key consists of the process start, the topic and the record id.
   using Key = std::tuple<std::size_t, std::string_view, std::string_view>;
   std::map<Key, FailedSend> failed;
   std::set<Key> acknowledged;
-  for (const Exchange& exchange : wire_of(seen).exchanges) {
+  for (const Exchange& exchange : wire_of(seen.wire()).exchanges) {
     for (const ProducedBatch& batch : exchange.batches) {
       for (const checkers::OutputRecord& record : batch.records) {
         const Key key{exchange.start, record.topic, record.id};
@@ -91,9 +93,9 @@ std::vector<FailedSend> abandoned_sends(const AppTrace& seen) {
   }
 
   const auto has_given_up = [&](const Exchange& send) {
-    const ProgramStart& start = seen.starts[send.start];
+    const ProgramStart& start = seen.processes().starts[send.start];
     if (start.ended) return start.exit && !start.terminated;
-    return send.responded || send.sent < seen.healed.value_or(Time{});
+    return send.responded || send.sent < seen.run().healed.value_or(Time{});
   };
   std::vector<FailedSend> sends;
   for (const auto& [key, send] : failed) {
@@ -105,10 +107,10 @@ std::vector<FailedSend> abandoned_sends(const AppTrace& seen) {
   return sends;
 }
 
-const Exchange* forgotten_offset_fetch(const AppTrace& seen) {
+const Exchange* forgotten_offset_fetch(TraceView<const ProcessTrace, const WireTrace> seen) {
   // The key is the index of the process start.
   std::map<std::size_t, const Exchange*> last_lookups;
-  for (const Exchange& exchange : wire_of(seen).exchanges) {
+  for (const Exchange& exchange : wire_of(seen.wire()).exchanges) {
     if (exchange.api == protocol::ApiKey::offset_fetch) last_lookups[exchange.start] = &exchange;
   }
 
@@ -116,7 +118,7 @@ const Exchange* forgotten_offset_fetch(const AppTrace& seen) {
     using enum protocol::ErrorCode;
     const bool has_lost_coordinator =
         lookup->error == not_coordinator || lookup->error == coordinator_not_available;
-    if (has_lost_coordinator && !seen.starts[start].ended) return lookup;
+    if (has_lost_coordinator && !seen.processes().starts[start].ended) return lookup;
   }
   return nullptr;
 }

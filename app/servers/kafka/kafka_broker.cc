@@ -9,6 +9,7 @@
 #include "app/servers/kafka/request_proxy.h"
 #include "app/servers/kafka/topic_clients.h"
 #include "app/servers/kafka/unclean_election.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 namespace {
@@ -27,14 +28,14 @@ struct SharedCluster {
 
 class KafkaClient final : public BrokerClient {
  public:
-  KafkaClient(SharedCluster& cluster, const Program& program, AppTrace& trace)
+  KafkaClient(SharedCluster& cluster, const Program& program, InputView trace)
       : cluster_(cluster),
         program_(program),
         trace_(trace),
-        wire_(std::make_shared<WireLog>(trace.identity)),
-        offsets_(trace, *wire_) {
-    trace.logs.push_back(wire_);
-    if (may_lose_input_) trace.idle_faults.emplace(unclean_election_id);
+        wire_(std::make_shared<WireLog>(trace.outputs().identity)),
+        offsets_(trace.all(), *wire_) {
+    trace.wire().logs.push_back(wire_);
+    if (may_lose_input_) trace.problems().idle_faults.emplace(unclean_election_id);
   }
 
   bool carries(const IoChannel& channel) const override { return channel.is_topic(); }
@@ -79,7 +80,8 @@ class KafkaClient final : public BrokerClient {
   Duration room_for_skip(Time now) const override {
     // After its timeout the coordinator has aborted a transaction, with or without a skip.
     for (const auto& [start, begun] : wire_->transactions_begun) {
-      if (!trace_.starts[start].ended && now - begun < wire_->timeouts.transaction) return {};
+      if (!trace_.processes().starts[start].ended && now - begun < wire_->timeouts.transaction)
+        return {};
     }
 
     // A client leaves its group when it sees that its last heartbeat is too old.
@@ -89,27 +91,28 @@ class KafkaClient final : public BrokerClient {
       if (now - session.last_heartbeat > session.timeout) continue;  // The broker has dropped it.
 
       // A heartbeat at the time of a skip has followed it, because a request would prevent it.
-      const Duration age = trace_.skipped.between(session.last_heartbeat + 1ns, now);
+      const Duration age = trace_.run().skipped.between(session.last_heartbeat + 1ns, now);
       room = std::min(room, session.timeout - age - heartbeat_time);
     }
     return room;
   }
 
   void sum_up(bool is_over) override {
-    ClientFacts& facts = trace_.client;
+    ClientFacts& facts = trace_.wire().client;
     facts.timeouts = wire_->timeouts;
     facts.first_delivery = wire_->first_delivery;
     facts.last_transfer = wire_->last_transfer;
     facts.may_send_again = std::ranges::any_of(wire_->unacknowledged, [this](const auto& sent) {
-      return !sent.second.empty() && !trace_.starts[sent.first].ended;
+      return !sent.second.empty() && !trace_.processes().starts[sent.first].ended;
     });
     if (!is_over) return;
 
-    if (trace_.traffic.is_counted) {
-      TrafficCounter counter(trace_.traffic, "", trace_, trace_.identity.input_ids());
+    if (trace_.wire().traffic.is_counted) {
+      TrafficCounter counter(trace_.wire().traffic, "", trace_.inputs(),
+                             trace_.outputs().identity.input_ids());
       wire_->count_traffic(counter);
     }
-    wire_->note_libraries(trace_.libraries);
+    wire_->note_libraries(trace_.wire().libraries);
     facts.unread_queues = offsets_.unread_partitions();
     for (const FailedSend& send : abandoned_sends(trace_))
       facts.abandoned_sends.push_back(send.exchange->sent);
@@ -127,8 +130,9 @@ class KafkaClient final : public BrokerClient {
 
  private:
   void note_truncations() {
-    for (const std::size_t index : truncated_among(trace_.input, cluster_.health.log_ends())) {
-      FedRecord& record = trace_.input[index];
+    for (const std::size_t index :
+         truncated_among(trace_.inputs().input, cluster_.health.log_ends())) {
+      FedRecord& record = trace_.inputs().input[index];
       if (std::exchange(record.is_truncated, true)) continue;
       offsets_.read_anew();
 
@@ -140,7 +144,7 @@ class KafkaClient final : public BrokerClient {
                std::ranges::any_of(one.offsets, has_it);
       };
       if (std::ranges::any_of(wire_->exchanges, delivers_it))
-        trace_.idle_faults.erase(std::string(unclean_election_id));
+        trace_.problems().idle_faults.erase(std::string(unclean_election_id));
     }
   }
 
@@ -148,13 +152,13 @@ class KafkaClient final : public BrokerClient {
     for (const OffsetSpan& span : commit.offsets) {
       if (commit.api == protocol::ApiKey::offset_commit) sent_offsets_[span.partition] = span.end;
     }
-    trace_.commits.push_back(
+    trace_.wire().commits.push_back(
         {commit.sent, commit.start, offsets_.records_before(sent_offsets_), probes_of(commit.api)});
   }
 
   SharedCluster& cluster_;
   const Program& program_;
-  AppTrace& trace_;
+  InputView trace_;
   const std::shared_ptr<WireLog> wire_;
   const bool may_lose_input_ = std::ranges::any_of(program_.reads, [this](const IoChannel& input) {
     return allows_unclean_election(cluster_.run.scenario, input);
@@ -167,7 +171,7 @@ class KafkaBroker final : public MessageBroker {
  public:
   KafkaBroker(const Run& run, const KafkaDeployment& cluster) : cluster_{run, {run, cluster}} {}
 
-  std::unique_ptr<BrokerClient> client(const Program& program, AppTrace& trace) override {
+  std::unique_ptr<BrokerClient> client(const Program& program, InputView trace) override {
     return std::make_unique<KafkaClient>(cluster_, program, trace);
   }
 

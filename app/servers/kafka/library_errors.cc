@@ -8,13 +8,14 @@
 #include "app/records/text.h"
 #include "app/servers/kafka/exchanges.h"
 #include "app/servers/kafka/fixes.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 namespace {
 
 /// Finds a batch that the broker refused because the client had skipped the preceding sequence
 /// numbers. It has either never sent them, or has given them up after an error.
-std::optional<Explanation> find_skipped_sequence(const AppTrace& seen) {
+std::optional<Explanation> find_skipped_sequence(const WireTrace& seen) {
   // The producer id, the producer epoch, the partition, and the sequence number after a batch.
   using End = std::tuple<std::int64_t, std::int16_t, std::string_view, std::int64_t>;
   std::map<End, std::pair<const Exchange*, const ProducedBatch*>> last_attempts;
@@ -53,7 +54,7 @@ std::optional<Explanation> find_skipped_sequence(const AppTrace& seen) {
 
 /// Finds an attempt to abort a transaction whose commit had taken effect without the client's
 /// knowledge.
-std::optional<Explanation> find_abort_after_commit(const AppTrace& seen) {
+std::optional<Explanation> find_abort_after_commit(const WireTrace& seen) {
   // The key is the index of the process start.
   std::map<std::size_t, const Exchange*> unknown_commits;
   for (const Exchange& exchange : wire_of(seen).exchanges) {
@@ -77,16 +78,17 @@ std::optional<Explanation> find_abort_after_commit(const AppTrace& seen) {
 
 }  // namespace
 
-std::optional<Explanation> find_forgotten_offset_fetch(const AppTrace& seen) {
+std::optional<Explanation> find_forgotten_offset_fetch(
+    TraceView<const ProcessTrace, const WireTrace> seen) {
   const Exchange* lookup = forgotten_offset_fetch(seen);
   if (lookup == nullptr) return std::nullopt;
   return Explanation{fmt::format("{} never asked for the offsets again after {}",
-                                 wire_of(seen).library_text(), to_string(lookup->error)),
+                                 wire_of(seen.wire()).library_text(), to_string(lookup->error)),
                      &mistakes::lost_offset_fetch,
                      {lookup}};
 }
 
-std::optional<Explanation> find_error_in_send(const AppTrace& seen, const Exchange& send,
+std::optional<Explanation> find_error_in_send(const WireTrace& seen, const Exchange& send,
                                               const checkers::OutputRecord& record,
                                               const std::string& it) {
   const std::string library = wire_of(seen).library_text();
@@ -130,7 +132,7 @@ std::optional<Explanation> find_error_in_send(const AppTrace& seen, const Exchan
       {others.front()}};
 }
 
-std::optional<Explanation> find_library_error(const AppTrace& seen) {
+std::optional<Explanation> find_library_error(const WireTrace& seen) {
   if (std::optional<Explanation> error = find_abort_after_commit(seen)) return error;
   return find_skipped_sequence(seen);
 }

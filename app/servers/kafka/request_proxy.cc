@@ -10,6 +10,7 @@
 #include "app/servers/kafka/kafka_3.h"
 #include "app/servers/kafka/login.h"
 #include "app/servers/kafka/request_probes.h"
+#include "app/trace/trace_view.h"
 #include "base/endian.h"
 #include "broker/protocol/frame.h"
 #include "broker/protocol/messages/api_versions.h"
@@ -121,7 +122,7 @@ class RequestProxy::Connection final : public InterceptedStream {
         seen_(proxy.interceptor_.seen),
         wire_(proxy.wire_),
         broker_(broker) {
-    wire_.keeps_contents = seen_.system->has_checks;
+    wire_.keeps_contents = seen_.run().system->has_checks;
   }
 
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time) override {
@@ -132,8 +133,8 @@ class RequestProxy::Connection final : public InterceptedStream {
     while (outgoing_.size() >= frame_length_bytes) {
       const std::size_t length = frame_length_bytes + load_be<std::uint32_t>(outgoing_.data());
       if (length > request_bytes_max) {
-        seen_.client.uses_security =
-            seen_.client.uses_security || outgoing_.front() == tls_handshake;
+        seen_.wire().client.uses_security =
+            seen_.wire().client.uses_security || outgoing_.front() == tls_handshake;
         return Error(Errc::connection_reset);
       }
       if (outgoing_.size() < length) break;
@@ -184,7 +185,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     const Exchange& exchange = asked.exchange();
     if (!exchange.offsets.empty()) proxy_.last_partition_ = exchange.offsets.front().partition;
     if (!exchange.batches.empty()) proxy_.last_partition_ = exchange.batches.front().partition;
-    seen_.add_moment(probe, "", TRY(interceptor().reach(probe, broker_, asked.context)));
+    seen_.wire().add_moment(probe, "", TRY(interceptor().reach(probe, broker_, asked.context)));
     return {};
   }
 
@@ -194,7 +195,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     const auto key = load_be<std::int16_t>(request.data());
     const auto api = static_cast<ApiKey>(key);
     std::string text = unsupported_text(api, load_be<std::int16_t>(request.data() + 2));
-    std::map<int, UnsupportedRequest>& known = seen_.interference.unsupported;
+    std::map<int, UnsupportedRequest>& known = seen_.wire().interference.unsupported;
     if (text.empty()) {
       known.erase(key);
       return;
@@ -209,7 +210,7 @@ class RequestProxy::Connection final : public InterceptedStream {
   std::optional<Asked> read_request(const Slice& frame) {
     if (frame.size() >= 6 &&
         load_be<std::int16_t>(frame.data() + frame_length_bytes) == sasl_handshake_key)
-      seen_.client.uses_security = true;
+      seen_.wire().client.uses_security = true;
 
     codec::Reader reader(frame.from(frame_length_bytes));
     const Result<protocol::RequestHeader> header = protocol::decode_request_header(reader);
@@ -226,7 +227,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     wire_.read_request(exchange, *request);
     // That library names itself only in its default client id.
     if (header->client_id.value_or("").ends_with("segmentio/kafka-go)"))
-      seen_.libraries.insert("kafka-go");
+      seen_.wire().libraries.insert("kafka-go");
     if (exchange.api == ApiKey::api_versions && spec_of(proxy_.run_.scenario).like == Like::kafka_3)
       asked_for_versions_ = *header;
     if (probes_of(exchange.api) == nullptr) return std::nullopt;
@@ -257,7 +258,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     if (!asked) return pass_other_request(frame);
 
     if (wire_.records_sent > output_records_max) {
-      seen_.failure = too_much_output();
+      seen_.problems().failure = too_much_output();
       return Error(Errc::connection_reset);
     }
 
@@ -425,7 +426,7 @@ class RequestProxy::Connection final : public InterceptedStream {
   Result<bool> hold_response(Asked& asked, const WireLog::Message& response) {
     const Exchange& exchange = asked.exchange();
     if (exchange.api == ApiKey::fetch && has_only_state(exchange)) {
-      seen_.last_restore = now();
+      seen_.wire().last_restore = now();
       TRY(interceptor().reach(restore_probe, broker_, {}));
     }
     TRY(reach(probes_of(exchange.api)->after, asked));
@@ -449,7 +450,7 @@ class RequestProxy::Connection final : public InterceptedStream {
 
   // These members never change.
   RequestProxy& proxy_;
-  AppTrace& seen_;
+  ConnectionView seen_;
   WireLog& wire_;
   const std::int32_t broker_;
   // These members change, and exist only in memory.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include "app/servers/kafka/exchanges.h"
 #include "app/servers/kafka/library_errors.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 namespace {
@@ -29,16 +30,16 @@ bool ends_client(ErrorCode code) {
 }
 
 /// Returns false if the program sends records, but each only after it has committed its input.
-bool writes_before_commits(const AppTrace& trace) {
+bool writes_before_commits(TraceView<const InputTrace, const WireTrace> trace) {
   std::map<std::string, std::int64_t> committed;
   std::size_t examined = 0;
-  for (const Exchange& exchange : wire_of(trace).exchanges) {
+  for (const Exchange& exchange : wire_of(trace.wire()).exchanges) {
     for (const OffsetSpan& span : exchange.offsets) {
       if (exchange.is_commit()) committed[span.partition] = span.end;
     }
     for (const ProducedBatch& batch : exchange.batches) {
       if (batch.records.empty() || ++examined > records_examined_max) continue;
-      const FedRecord* source = trace.source_of(batch.records.front());
+      const FedRecord* source = trace.inputs().source_of(batch.records.front());
       if (source != nullptr && source->receipt.position >= committed[source->receipt.queue])
         return true;
     }

@@ -381,7 +381,7 @@ void WireLog::read_delivery(Exchange& exchange, const Message& response, Time no
   }
 }
 
-const WireLog& wire_of(const AppTrace& trace) {
+const WireLog& wire_of(const WireTrace& trace) {
   const WireLog* found = nullptr;
   for (const std::shared_ptr<ServerLog>& log : trace.logs) {
     if (found == nullptr) found = dynamic_cast<const WireLog*>(log.get());

@@ -52,7 +52,7 @@ struct ProducedBatch {
 
 /// One request with its response. Times use the world's clock.
 struct Exchange {
-  /// The process that sent the request, as an index into AppTrace::starts.
+  /// The process that sent the request, as an index into ProcessTrace::starts.
   std::size_t start = 0;
   protocol::ApiKey api{};
   Time sent{};
@@ -104,7 +104,7 @@ struct OffsetReset {
 class WireLog final : public ServerLog {
  public:
   using Message = protocol::AnyMessage::Object;
-  /// Identifies one process reading one partition: an index into AppTrace::starts, and the
+  /// Identifies one process reading one partition: an index into ProcessTrace::starts, and the
   /// partition's name.
   using Reader = std::pair<std::size_t, std::string>;
 
@@ -172,7 +172,8 @@ class WireLog final : public ServerLog {
   std::vector<Rewind> rewinds;
   std::vector<OffsetReset> resets;
   std::map<protocol::ApiKey, RequestTraits> traits;  // The traits of the last request of each kind.
-  /// The groups for which each process has committed. The key is an index into AppTrace::starts.
+  /// The groups for which each process has committed. The key is an index into
+  /// ProcessTrace::starts.
   std::map<std::size_t, std::set<std::string>> groups;
   /// The topics and ids of the records that each process has sent without an acknowledgement so
   /// far.
@@ -204,7 +205,7 @@ class WireLog final : public ServerLog {
   std::map<Uuid, std::string> topics_;
   std::set<std::string> subscribed_topics_;
   std::map<std::string, Duration> session_timeouts_;  // The key is the group.
-  /// The offsets in each process's open transaction. The key is an index into AppTrace::starts.
+  /// The offsets in each process's open transaction. The key is an index into ProcessTrace::starts.
   std::map<std::size_t, std::vector<OffsetSpan>> in_transaction_;
   /// The committed offsets that each process has learned from responses.
   std::map<Reader, std::int64_t> known_commits_;
@@ -218,7 +219,7 @@ class WireLog final : public ServerLog {
 const ServerKind& kafka_kind();
 
 /// The log is empty if the run has no Kafka.
-const WireLog& wire_of(const AppTrace& trace);
+const WireLog& wire_of(const WireTrace& trace);
 
 /// Requires: `message` is an M.
 template <class M>

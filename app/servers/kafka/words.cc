@@ -10,6 +10,7 @@
 #include "app/servers/kafka/fixes.h"
 #include "app/servers/kafka/library_errors.h"
 #include "app/servers/kafka/request_probes.h"
+#include "app/trace/trace_view.h"
 
 namespace faultline::harness {
 namespace {
@@ -20,7 +21,7 @@ using protocol::ErrorCode;
 
 /// Returns whether the broker refused a batch as out of order although it acknowledged a later
 /// batch. The broker had then stored the refused batch and forgotten it.
-bool is_forgotten_retry(const AppTrace& seen, const Exchange& refused) {
+bool is_forgotten_retry(const WireTrace& seen, const Exchange& refused) {
   const auto batch = std::ranges::find(refused.batches, ErrorCode::out_of_order_sequence_number,
                                        &ProducedBatch::error);
   if (batch == refused.batches.end()) return false;
@@ -84,7 +85,7 @@ std::string action_in(const Exchange& exchange) {
   return exchange.is_acknowledged() ? action : action + ", and received no response";
 }
 
-reports::Operation operation_of(const AppTrace& seen, const Exchange& exchange) {
+reports::Operation operation_of(const ProcessTrace& seen, const Exchange& exchange) {
   const Time end = exchange.responded.value_or(exchange.sent);
   return {
       .lane = seen.starts[exchange.start].node,
@@ -97,7 +98,7 @@ reports::Operation operation_of(const AppTrace& seen, const Exchange& exchange) 
       .gist = std::string(to_string(exchange.api))};
 }
 
-Explanation responses_to(const AppTrace& seen, const OutputRecord& record) {
+Explanation responses_to(const WireTrace& seen, const OutputRecord& record) {
   constexpr std::size_t sends_max = 4;
   Exchanges sends = sends_of(seen, record);
   if (sends.empty())
@@ -117,7 +118,7 @@ Explanation responses_to(const AppTrace& seen, const OutputRecord& record) {
           {sends.begin(), sends.end()}};
 }
 
-Explanation last_responses(const AppTrace& seen) {
+Explanation last_responses(const WireTrace& seen) {
   if (wire_of(seen).exchanges.empty()) return {"", &mistakes::of_broker};
   const Exchange& last = wire_of(seen).exchanges.back();
   if (is_forgotten_retry(seen, last)) {
@@ -137,7 +138,7 @@ std::string request_text(const Exchange& exchange) {
   return "its send to " + exchange.batches.front().partition;
 }
 
-ExplainedWarning explain_rewind(const AppTrace& seen) {
+ExplainedWarning explain_rewind(const WireTrace& seen) {
   const Rewind& rewind = wire_of(seen).rewinds.front();
   return {"the program went back in " + rewind.partition,
           {fmt::format("it {} offset {} after offset {} was committed",
@@ -145,11 +146,13 @@ ExplainedWarning explain_rewind(const AppTrace& seen) {
                        rewind.committed)}};
 }
 
-ExplainedWarning explain_failed_sends(const AppTrace& seen, const Expectation& expectation) {
+ExplainedWarning explain_failed_sends(
+    TraceView<const RunTrace, const ProcessTrace, const WireTrace> seen,
+    const Expectation& expectation) {
   // A send that times out in the client's queue never reaches the wire, and is never confirmed.
   const std::vector<FailedSend> failed = abandoned_sends(seen);
   if (failed.empty()) {
-    const std::set<std::string> ids = unconfirmed_ids(seen, expectation);
+    const std::set<std::string> ids = unconfirmed_ids(seen.processes(), expectation);
     if (ids.empty()) return {"a send failed"};
     return {counted(std::ssize(ids), "send") + " failed",
             {"it never confirmed " + quoted_bytes(*ids.begin())}};
@@ -164,10 +167,10 @@ ExplainedWarning explain_failed_sends(const AppTrace& seen, const Expectation& e
       {},
       {first.exchange}};
   return {counted(std::ssize(failed), "send") + " failed",
-          find_library_error(seen).value_or(as_seen)};
+          find_library_error(seen.wire()).value_or(as_seen)};
 }
 
-ExplainedWarning explain_aborted_input(const AppTrace& seen, const Expectation& expectation) {
+ExplainedWarning explain_aborted_input(const WireTrace& seen, const Expectation& expectation) {
   const std::vector<checkers::OutputRecord>& surplus = expectation.output_from_aborted;
   const std::string example =
       "it wrote " + quoted_bytes(surplus.front().id) + " for an input that was never committed";
@@ -180,24 +183,26 @@ ExplainedWarning explain_aborted_input(const AppTrace& seen, const Expectation& 
   return {counted(std::ssize(surplus), "record") + " came from aborted transactions", cause};
 }
 
-std::optional<ExplainedWarning> explain_stopped_commits(const AppTrace& seen) {
+std::optional<ExplainedWarning> explain_stopped_commits(
+    TraceView<const InputTrace, const WireTrace> seen) {
   const auto last = std::ranges::find_if(
-      seen.input.rbegin(), seen.input.rend(),
+      seen.inputs().input.rbegin(), seen.inputs().input.rend(),
       [](const FedRecord& one) { return one.has_offset() && !one.is_acknowledged; });
-  if (last == seen.input.rend()) return std::nullopt;
+  if (last == seen.inputs().input.rend()) return std::nullopt;
 
   const std::string& partition = last->receipt.queue;
   return ExplainedWarning{
       "the program has stopped committing",
       {fmt::format("its offset of {} stays at {}, and its input ends at {}", partition,
-                   wire_of(seen).committed_offset(partition), last->receipt.position + 1)}};
+                   wire_of(seen.wire()).committed_offset(partition), last->receipt.position + 1)}};
 }
 
-std::string hint_from_brokers(const Program& program, const AppTrace& seen) {
-  if (seen.client.uses_security)
+std::string hint_from_brokers(const Program& program,
+                              TraceView<const RunTrace, const WireTrace> seen) {
+  if (seen.wire().client.uses_security)
     return "It tries to use TLS or SASL; enable them with --tls and --login.";
 
-  for (const Exchange& exchange : wire_of(seen).exchanges) {
+  for (const Exchange& exchange : wire_of(seen.wire()).exchanges) {
     for (const ProducedBatch& batch : exchange.batches) {
       if (batch.records.empty()) continue;
       const std::string& topic = batch.records.front().topic;
@@ -211,9 +216,9 @@ std::string hint_from_brokers(const Program& program, const AppTrace& seen) {
   }
 
   const bool reads_topics = std::ranges::any_of(program.reads, &IoChannel::is_topic);
-  if (wire_of(seen).traits.empty() && (reads_topics || seen.calls.empty()))
+  if (wire_of(seen.wire()).traits.empty() && (reads_topics || seen.wire().calls.empty()))
     return "It sent no request to Kafka; point it at $KAFKA_BOOTSTRAP_SERVERS or localhost:9092.";
-  return reads_topics && wire_of(seen).positions.empty() && !seen.has_finished
+  return reads_topics && wire_of(seen.wire()).positions.empty() && !seen.run().has_finished
              ? "It fetched from no topic; check the name in --reads."
              : "";
 }
