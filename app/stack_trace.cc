@@ -73,11 +73,7 @@ class DumpReplays {
         seed_(seed),
         jobs_(jobs),
         sources_(sources),
-        builds_(program_named(sampled, leads.application)->command) {
-    std::ranges::copy_if(
-        leads.opened_files, std::back_inserter(builds_),
-        [](const std::string& file) { return file.ends_with(".class") || file.ends_with(".jar"); });
-  }
+        builds_(leads.opened_files.begin(), leads.opened_files.end()) {}
 
   /// Returns nothing if the request was not sent again.
   std::optional<Dumps> dumps_at(const TracedRequest& request) const {
@@ -172,7 +168,7 @@ class DumpReplays {
   const std::uint64_t seed_;
   const unsigned jobs_;
   const SourceFinder& sources_;
-  std::vector<std::string> builds_;  // The files that may have the compiled program.
+  std::vector<std::string> builds_;  // The files that the program has executed or read.
 };
 
 /// Returns nothing if no replay has come to such a request.

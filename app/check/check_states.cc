@@ -26,6 +26,7 @@ CheckStep next_step(CheckStep step, const CheckExecution& execution) {
 
   if (execution.exposure == FaultExposure::current) return skipped;
   if (execution.exposure == FaultExposure::earlier && is_broken) return skipped;
+  if (execution.is_in_doubt() && execution.outcome == CheckOutcome::violated) return skipped;
   // While the services went on, the sample has not seen one state of the system.
   return step == unlocking && !is_broken ? skipped : counted;
 }

@@ -51,8 +51,12 @@ enum class FaultExposure : std::uint8_t {
 struct CheckExecution {
   CheckOutcome outcome = CheckOutcome::holds;
   bool is_sample = false;   // It has run before the end, because it must always hold.
-  bool may_repeat = false;  // It must always hold, and the services have was paused.
+  bool may_repeat = false;  // It must always hold, and the services were paused.
   FaultExposure exposure = FaultExposure::none;
+  bool has_failed_request = false;  // A service has sent it a server error, or no response.
+
+  /// Returns whether a false result may show only that a service has not recovered yet.
+  bool is_in_doubt() const { return has_failed_request && exposure != FaultExposure::none; }
 };
 
 inline bool is_last_step(CheckStep step) {

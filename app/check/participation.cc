@@ -13,6 +13,8 @@ namespace {
 constexpr std::int64_t fruitless_starts_max = 12;
 // A client may try an old request before it falls back to another one, or goes on without it.
 constexpr Duration fallback_time = 10s;
+// Fewer may be bad records. So many are a kind of record, whatever its share of the input.
+constexpr std::size_t refused_records_min = 3;
 
 /// Returns whether the key `unused` has this channel or service.
 bool is_unused(std::span<const TracedApp> applications, const std::string& name) {
@@ -81,6 +83,9 @@ bool is_made_for_each_record(const WriteAttempts& attempts, const TracedApp& own
   // One attempt may have a batch of records, and a program may also retry one record for ever.
   const std::size_t quoted =
       std::max(attempts.inputs.size(), requests_quoted_in(attempts, *trace.system));
+  if (std::min(quoted, attempts.count) >= refused_records_min ||
+      attempts.inputs.size() >= refused_records_min)
+    return true;
   if (quoted > 0) return 2 * std::max(quoted, attempts.count) >= records;
   if (4 * attempts.count < 3 * records) return false;
 
@@ -92,66 +97,89 @@ bool is_made_for_each_record(const WriteAttempts& attempts, const TracedApp& own
   return ends_with_input || (trace.output.empty() && !trace.traffic.has_written());
 }
 
-struct ServedRequests {
-  std::size_t all = 0;
-  std::size_t writes = 0;
-};
+/// A program may try to create a thing, and go on with the one that exists.
+bool is_harmless_conflict(const WriteAttempts& attempts, std::span<const TracedApp> applications) {
+  const auto accepts_writes = [&](const auto& entry) {
+    return entry.second.written > 0 &&
+           (entry.first == attempts.channel || family_of(entry.first) == attempts.channel);
+  };
+  return attempts.conflicts == attempts.count &&
+         std::ranges::any_of(applications, [&](const TracedApp& one) {
+           return std::ranges::any_of(one.trace.traffic.channels, accepts_writes);
+         });
+}
 
-ServedRequests requests_to(const Program& service, std::span<const TracedApp> applications) {
-  ServedRequests served;
+bool has_served_requests(const Program& service, std::span<const TracedApp> applications) {
   const NodeNames nodes = service.nodes();
   for (const ClientRequest& one : applications.front().trace.system->requests) {
-    if (std::ranges::count(nodes, one.server) == 0) continue;
-    ++served.all;
-    if (!one.is_read) ++served.writes;
+    if (std::ranges::count(nodes, one.server) > 0) return true;
   }
   for (const TracedApp& caller : applications) {
     const ChannelTraffic& calls = traffic_on({service.name}, caller);
-    served.all += calls.written + calls.queries + calls.refused;
-    served.writes += calls.written;
+    if (calls.written + calls.queries + calls.refused > 0) return true;
   }
-  const auto is_request = [](const IoChannel& one) { return one.kind == IoChannel::Kind::http; };
-  if (std::ranges::any_of(service.reads, is_request)) ++served.all;
-  return served;
+  return std::ranges::count(service.reads, IoChannel::Kind::http, &IoChannel::kind) > 0;
 }
 
-// A service that has other work may wait for rare messages, such as compensations. Then only an
-// unread channel on the same server suggests a mistake. Its own messages may be mere heartbeats.
 bool is_idle_consumer(std::span<const TracedApp> applications, const TracedApp& own) {
   const Traffic& traffic = own.trace.traffic;
+  const Program& program = own.expectation.program;
+  const auto idle_channels = [&](bool with_notifications) {
+    std::vector<ChannelName> idle = idle_channels_of(traffic, with_notifications);
+    std::erase_if(idle,
+                  [&](const ChannelName& one) { return is_unused(applications, one.text()); });
+    return idle;
+  };
+  const bool awaits_work = !idle_channels(false).empty();
+
+  bool reads_own = false;
   for (const auto& [name, channel] : traffic.channels) {
-    if (channel.received > channel.written) return false;
+    if (channel.received == 0 || (awaits_work && channel.has_notifications)) continue;
+    // Each instance may get its own copy of a message.
+    if (channel.received > channel.written * static_cast<std::size_t>(program.count)) return false;
+    reads_own = true;
   }
+  const std::vector<ChannelName> idle = idle_channels(!reads_own);
+  if (!reads_own && (awaits_work || !has_served_requests(program, applications)))
+    return !idle.empty();
 
-  const bool reads_own = traffic.sum_of(&ChannelTraffic::received) > 0;
-  const ServedRequests served = requests_to(own.expectation.program, applications);
-  const bool has_other_work =
-      reads_own || served.writes > 0 || (served.all > 0 && traffic.has_written());
-  std::vector<ChannelName> idle = idle_channels_of(traffic, !reads_own && served.all == 0);
-  std::erase_if(idle, [&](const ChannelName& one) { return is_unused(applications, one.text()); });
-  if (idle.empty() || !has_other_work) return !idle.empty();
-
+  // Its own messages may be work or mere heartbeats, and a library may listen for notifications.
+  // Then only an unread channel suggests a mistake.
   return std::ranges::any_of(unread_channels_in(applications), [&](const ChannelName& unread) {
-    const bool is_own_output = reads_own && traffic_on(unread, own).written > 0;
-    return !is_own_output && std::ranges::count(idle, unread.server, &ChannelName::server) > 0;
+    return traffic_on(unread, own).written == 0 &&
+           std::ranges::any_of(idle, [&](const ChannelName& one) {
+             return one.server == unread.server || one.name == unread.name;
+           });
   });
+}
+
+/// The lookup of an unknown host shows no port, but the program's error may.
+std::string with_printed_port(const std::string& address, const ProgramStart& start) {
+  const RE2 printed("(" + RE2::QuoteMeta(address) + R"(:\d+))", RE2::Latin1);
+  std::string found = address;
+  for (const std::string& line : start.last_lines) RE2::PartialMatch(line, printed, &found);
+  return found;
 }
 
 bool is_disconnected(std::span<const TracedApp> applications, const TracedApp& own) {
   const auto& [trace, expectation] = own;
   const bool has_taken_part = trace.traffic.has_written() || !trace.assertions.empty() ||
                               trace.traffic.sum_of(&ChannelTraffic::received) > 0 ||
-                              requests_to(expectation.program, applications).all > 0;
+                              has_served_requests(expectation.program, applications);
   if (has_taken_part || !idle_channels_of(trace.traffic, true).empty()) return false;
 
-  const auto is_of_server = [](const std::string& one) { return usual_server_at(one) != nullptr; };
+  const auto is_of_server = [&](const std::string& one) {
+    return usual_server_at(with_printed_port(one, own.trace.starts.back())) != nullptr;
+  };
   if (!trace.interference.unsupported.empty() ||
       std::ranges::any_of(trace.missing_addresses, is_of_server))
     return true;
   // A service that listens or polls may just have had nothing to do.
-  return trace.ports.empty() && trace.traffic.sum_of(&ChannelTraffic::queries) == 0 &&
-         (!trace.missing_addresses.empty() || !trace.last_server_error.empty() ||
-          !trace.error_lines.empty());
+  if (!trace.ports.empty() || trace.traffic.sum_of(&ChannelTraffic::queries) > 0) return false;
+  // Any other address may be for telemetry. It counts only if messages lack their reader.
+  return !trace.last_server_error.empty() ||
+         (!trace.missing_addresses.empty() && trace.rows.empty() &&
+          !unread_channels_in(applications).empty());
 }
 
 std::optional<Defect::Kind> inactivity_of(std::span<const TracedApp> applications,
@@ -202,7 +230,7 @@ std::vector<Defect> defects_in(std::span<const TracedApp> first,
     for (const auto& [key, attempts] : first[index].trace.traffic.writes) {
       if (attempts.accepted > 0 || (again.contains(key) && again.at(key).accepted > 0)) continue;
       const Defect defect{Defect::Kind::refused_write, index, key};
-      if (!is_unused(first, attempts.channel.text()) &&
+      if (!is_unused(first, attempts.channel.text()) && !is_harmless_conflict(attempts, first) &&
           is_made_for_each_record(attempts, first[index]))
         ordered.insert({{defect.kind, attempts.first}, defect});
     }

@@ -48,6 +48,14 @@ std::vector<RecordGroup> group_by_cause(std::span<const Explanation> causes,
     }
   }
 
+  std::map<const Fix*, std::size_t> records_of;
+  for (const Explanation& cause : causes) ++records_of[cause.fix];
+  for (const Explanation& cause : causes) {
+    RecordGroup* group = group_with(groups, cause);
+    if (group != nullptr && records_of[cause.fix] > records_of[group->cause.fix])
+      group->cause = cause;
+  }
+
   // Groups of one size keep their order.
   for (auto next = groups.begin(); next != groups.end(); ++next) {
     const auto largest = std::ranges::max_element(next, groups.end(), {}, &RecordGroup::records);

@@ -10,7 +10,7 @@
 namespace faultline::harness {
 
 struct RecordGroup {
-  Explanation cause;  // That of the first record which shows the mistake.
+  Explanation cause;  // That of the first record with the most frequent fix.
   std::size_t records = 0;
   std::string_view symptom{};  // "lost"
 };

@@ -20,9 +20,12 @@ using TrafficTable = std::map<ChannelName, std::map<std::string, ChannelTraffic>
 TrafficTable table_of_traffic(std::span<const TracedApp> applications) {
   constexpr std::size_t family_size_min = 4;
   std::map<ChannelName, std::set<ChannelName>> families;
+  std::set<ChannelName> queues;
   for (const TracedApp& one : applications) {
-    for (const auto& [name, own] : one.trace.traffic.channels)
+    for (const auto& [name, own] : one.trace.traffic.channels) {
       families[family_of(name)].insert(name);
+      if (own.has_messages) queues.insert(name);
+    }
   }
 
   TrafficTable table;
@@ -30,7 +33,9 @@ TrafficTable table_of_traffic(std::span<const TracedApp> applications) {
     for (const auto& [name, own] : trace.traffic.channels) {
       const ChannelName family = family_of(name);
       const bool is_joined = !name.server.empty() && families[family].size() >= family_size_min;
-      ChannelTraffic& sum = table[is_joined ? family : name][expectation.program.name];
+      ChannelName shown = is_joined ? family : name;
+      if (own.is_key && !queues.contains(name)) shown.name = masked_key(name.name);
+      ChannelTraffic& sum = table[shown][expectation.program.name];
       sum = {sum.written + own.written,
              sum.refused + own.refused,
              sum.received + own.received,

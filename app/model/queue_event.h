@@ -26,7 +26,7 @@ struct Deletion {
     named,    // The one with the event's tag, or else with its body.
     earlier,  // Those before the event's tag.
     outside,  // All but the indices from `first` to `last`. A negative one counts from the end.
-    held,     // Those that await their ack.
+    held,     // Those that await the ack of the event's owner.
   };
 
   Scope scope = Scope::all;
@@ -84,6 +84,7 @@ struct QueueEvent {
   std::int64_t limit = 0;  // The prefetch of RabbitMQ, or MaxDeliver of JetStream.
   std::string subject{};   // The first subject of a stream of JetStream, or a consumer's filter.
   Deletion deletion{};
+  std::string owner{};  // The group and the consumer of Redis that hold a message.
 };
 
 }  // namespace faultline::harness

@@ -12,9 +12,20 @@ constexpr const char* docker_host_names =
     R"(((?:host|gateway)\.(?:docker|containers)\.internal|docker\.for\.\w+\.localhost))";
 
 /// Returns its command, its variables as NAME=VALUE, and the files that it mounts for its start.
-std::string server_configuration(const ComposeService& server, const ReadFile& read) {
+/// A variable that several `servers` have from one env file does not give this one a role.
+std::string server_configuration(const ComposeService& server,
+                                 std::span<const ComposeService* const> servers,
+                                 const ReadFile& read) {
   std::string text = server.entrypoint + server.command + "\n";
-  for (const auto& [name, value] : server.values) text += name + "=" + value + "\n";
+  for (const auto& variable : server.values) {
+    const std::string& name = variable.first;
+    const auto shares_it = [&](const ComposeService* other) {
+      return other != &server && other->origins.contains(name) &&
+             other->origins.at(name) == server.origins.at(name);
+    };
+    if (!server.origins.contains(name) || std::ranges::none_of(servers, shares_it))
+      text += name + "=" + variable.second + "\n";
+  }
   for (const auto& [target, source] : server.mounts) {
     if (source.has_extension() && source.extension() != ".sql")
       text += read(source).value_or("") + "\n";
@@ -71,7 +82,8 @@ std::set<std::string> docker_hosts_in(const ComposeProject& project) {
 std::vector<std::size_t> cluster_leaders(std::span<const ComposeService* const> servers,
                                          const ReadFile& read) {
   std::vector<std::string> texts;
-  for (const ComposeService* server : servers) texts.push_back(server_configuration(*server, read));
+  for (const ComposeService* server : servers)
+    texts.push_back(server_configuration(*server, servers, read));
   std::vector<std::size_t> leaders(servers.size());
   std::iota(leaders.begin(), leaders.end(), std::size_t{0});
 

@@ -17,6 +17,12 @@ std::string after_verb(const std::string& text) {
   return blank == std::string::npos ? "" : text.substr(blank + 1);
 }
 
+bool says_it_exists(std::string_view error) {
+  static const RE2 exists("(?i)already.?(exists|owned)|duplicate (key|entry)|^status 409",
+                          RE2::Latin1);
+  return RE2::PartialMatch({error.data(), error.size()}, exists);
+}
+
 CountedRequest counted_statement(const std::string& text, const RequestKind& kind) {
   static const RE2 calls_function(R"((?i)^\s*select\s+(\*\s+from\s+)?([\w.]+)\s*\()");
   using enum CountedRequest::Kind;
@@ -40,8 +46,11 @@ CountedRequest counted_call(const std::string& text, const RequestKind& kind,
 
   // The path of a store begins with its bucket or its index. Any other path may be a secret.
   if (counted.channel.starts_with('/')) counted.channel.erase(0, 1);
-  counted.channel = counted.channel.substr(0, counted.channel.find('/'));
+  counted.channel = counted.channel.substr(0, counted.channel.find_first_of("/?"));
   if (server.protocol == "http") counted.channel.clear();
+  counted.variant = std::exchange(counted.statement, text.substr(0, text.find(' ')));
+  if (!counted.channel.empty())
+    counted.statement = shape_of(counted.statement + " /" + counted.channel, false);
   return counted;
 }
 
@@ -83,7 +92,17 @@ void TrafficCounter::add(const CountedRequest& request, std::string_view error,
   if (request.is_preparation && error.empty()) return;
 
   ChannelTraffic& own = channel(request.channel);
-  if (request.kind == message) own.has_messages = true;
+  if (request.is_key) own.is_key = true;
+  if (request.kind == message) {
+    own.has_messages = true;
+    Sent& sent = sent_[name_of_channel(request.channel)];
+    if (sent.refused_ahead > 0) {
+      --sent.refused_ahead;
+      error = sent.error;
+    }
+    if (error.empty() && has_changed_data) ++sent.accepted;
+  }
+
   if (!error.empty()) {
     ++own.refused;
   } else if (request.kind == query || request.kind == function) {
@@ -103,7 +122,8 @@ void TrafficCounter::add_attempt(const CountedRequest& request, std::string_view
 
   const std::string key = server_ + " " + request.statement + " " + request.variant;
   if (traffic_.writes.size() >= counted_names_max && !traffic_.writes.contains(key)) return;
-  const ChannelName name = name_of_channel(request.channel);
+  const ChannelName name =
+      name_of_channel(request.is_key ? masked_key(request.channel) : request.channel);
   WriteAttempts& attempts = traffic_.writes[key];
   if (attempts.count == 0)
     attempts = {.channel = name, .statement = request.statement, .first = now_};
@@ -111,6 +131,11 @@ void TrafficCounter::add_attempt(const CountedRequest& request, std::string_view
 
   ++attempts.count;
   if (error.empty()) ++attempts.accepted;
+  if (says_it_exists(error)) ++attempts.conflicts;
+  if (error.empty() && request.kind == CountedRequest::Kind::message) {
+    sent_[name].attempts = &attempts;
+    ++sent_[name].counted_attempts;
+  }
   if (attempts.error.empty()) attempts.error = one_line(error, counted_text_bytes_max);
   attempts.last = now_;
   attempts.inputs.insert(inputs.begin(), inputs.end());
@@ -120,30 +145,37 @@ void TrafficCounter::add_attempt(const CountedRequest& request, std::string_view
 
 void TrafficCounter::add_response(std::span<const CountedRequest> parts,
                                   const WireResponse& response) {
+  std::string error = response.text;
+  if (response.is_error && response.data && says_it_exists(*response.data))
+    error += " (already exists)";
   for (std::size_t index = 0; index < parts.size(); ++index) {
     const bool has_failed =
         response.is_error || std::ranges::count(response.failed_items, index) > 0;
-    add(parts[index], has_failed ? response.text : "", response.has_changed_data);
+    add(parts[index], has_failed ? error : "", response.has_changed_data);
   }
 }
 
-void TrafficCounter::refuse_all(std::string_view prefix, std::string_view error) {
-  const auto is_meant = [&](const ChannelName& one) {
-    return one.server == server_ && one.name.starts_with(prefix);
-  };
-  for (auto& [name, own] : traffic_.channels) {
-    if (is_meant(name)) own.refused += std::exchange(own.written, 0);
-  }
-  for (auto& [key, attempts] : traffic_.writes) {
-    if (!is_meant(attempts.channel)) continue;
-    attempts.accepted = 0;
-    attempts.error = one_line(error, counted_text_bytes_max);
-  }
+void TrafficCounter::refuse_sent(const std::string& name, std::size_t count,
+                                 std::string_view error) {
+  Sent& sent = sent_[name_of_channel(name)];
+  const std::size_t added = std::min(count, sent.accepted);
+  sent.accepted -= added;
+  sent.refused_ahead += count - added;
+  sent.error = one_line(error, counted_text_bytes_max);
+  channel(name).written -= added;
+  channel(name).refused += added;
+  if (sent.attempts == nullptr) return;
+
+  const std::size_t attempts = std::min({added, sent.counted_attempts, sent.attempts->accepted});
+  sent.counted_attempts -= attempts;
+  sent.attempts->accepted -= attempts;
+  sent.attempts->error = sent.error;
 }
 
 void TrafficCounter::add_subscription(const std::string& name, Reception reception) {
   ChannelTraffic& own = channel(name);
   own.has_messages = true;
+  if (reception == Reception::listening) own.has_notifications = true;
   own.reception = std::max(own.reception, reception);
 }
 
@@ -153,6 +185,7 @@ void TrafficCounter::add_received(const std::string& name, const std::string& su
   add_subscription(subscription, Reception::served);
   add_subscription(name, Reception::served);
   channel(name).received += count;
+  channel(name).has_notifications = channel(subscription).has_notifications;
   if (subscription != name) channel(name).subscription = name_of_channel(subscription).name;
 }
 

@@ -21,6 +21,7 @@ struct CountedRequest {
   std::string content{};
   std::string variant{};        // It tells apart the writes that have the same statement.
   bool is_preparation = false;  // Only its refusal counts.
+  bool is_key = false;          // See ChannelTraffic.
 };
 
 /// Returns one entry for each item, or none if the request neither writes nor queries data.
@@ -37,8 +38,8 @@ class TrafficCounter {
   /// `error` is empty if the server has accepted the request.
   void add(const CountedRequest& request, std::string_view error, bool has_changed_data = true);
   void add_response(std::span<const CountedRequest> parts, const WireResponse& response);
-  /// Takes back the writes, sent without a response, to all channels that begin with `prefix`.
-  void refuse_all(std::string_view prefix, std::string_view error);
+  /// Takes back messages that were sent without a response. The last ones may be added only later.
+  void refuse_sent(const std::string& name, std::size_t count, std::string_view error);
 
   void add_subscription(const std::string& name, Reception reception = Reception::waiting);
   /// `name` is the channel to which the messages were written.
@@ -58,6 +59,16 @@ class TrafficCounter {
   const InputTrace& input_;
   const InputIds& ids_;
   Time now_{};
+
+  /// The messages of this connection to one channel.
+  struct Sent {
+    std::size_t accepted = 0;
+    std::size_t counted_attempts = 0;  // Those of them that are in `attempts`.
+    WriteAttempts* attempts = nullptr;
+    std::size_t refused_ahead = 0;
+    std::string error{};
+  };
+  std::map<ChannelName, Sent> sent_;
 };
 
 }  // namespace faultline::harness

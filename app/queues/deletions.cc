@@ -62,7 +62,10 @@ std::vector<std::size_t> messages_deleted_by(const QueueEvent& event, const Queu
       case earlier: return sequence_in_tag(message.tag) < sequence_in_tag(event.tag);
       case outside:
         return position < from_start(deletion.first) || position > from_start(deletion.last);
-      case held: return !message.holds.empty();
+      case held:
+        return std::ranges::any_of(message.holds, [&](const auto& hold) {
+          return hold.second.event.owner == event.owner;
+        });
       case all: break;
     }
     return true;

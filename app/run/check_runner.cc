@@ -168,14 +168,17 @@ Result<> CheckRunner::run_check(Env& env, const Check& check, bool is_sample) {
 
   const std::uint64_t faults = context_.run.faults_begun();
   CheckResult found = result;
+  CheckExecution execution;
   context_.interception.is_frozen = true;
   for (step_ = CheckStep::first; !is_last_step(step_);) {
     if (step_ == CheckStep::unlocking) thaw();
     read_result(TRY(execute(env, check)), check, found);
-    step_ = next_step(step_, {.outcome = outcome_of(found),
-                              .is_sample = is_sample,
-                              .may_repeat = check.always && context_.interception.is_frozen,
-                              .exposure = exposure_of(check, faults)});
+    execution = {.outcome = outcome_of(found),
+                 .is_sample = is_sample,
+                 .may_repeat = check.always && context_.interception.is_frozen,
+                 .exposure = exposure_of(check, faults),
+                 .has_failed_request = failed_requests_ > 0};
+    step_ = next_step(step_, execution);
   }
   thaw();
 
@@ -185,8 +188,8 @@ Result<> CheckRunner::run_check(Env& env, const Check& check, bool is_sample) {
     result = std::move(found);
     ++result.runs;
     result.at = setting_.now();
-    result.is_final =
-        check.always && (!result.violations.empty() || (is_sample && !result.failure.empty()));
+    result.is_final = check.always && !execution.is_in_doubt() &&
+                      (!result.violations.empty() || (is_sample && !result.failure.empty()));
   }
   return {};
 }
@@ -206,6 +209,7 @@ void CheckRunner::thaw() {
 
 Result<CommandOutput> CheckRunner::execute(Env& env, const Check& check) {
   context_.on_own_request();
+  failed_requests_ = 0;
   Dependencies& dependencies = context_.dependencies;
   const Program* target = program_named(context_.run.scenario, check.query.prefix);
   if (target != nullptr && target->role() == Role::server) {
@@ -235,9 +239,11 @@ Result<CommandOutput> CheckRunner::execute(Env& env, const Check& check) {
   TRY(machine.put_file(history_file, history_lines(trace_)));
   const std::string history =
       std::string("FAULTLINE_HISTORY=") + sim::process::shared_directory + "/" + history_file;
-  return dependencies.run(env, machine, check_node,
-                          {{"sh", "-c", check.query.text}, {"PAGER=cat", history}},
-                          {.network = &network});
+  Result<CommandOutput> output = dependencies.run(
+      env, machine, check_node, {{"sh", "-c", check.query.text}, {"PAGER=cat", history}},
+      {.network = &network});
+  failed_requests_ = network.failed_requests();
+  return output;
 }
 
 }  // namespace faultline::harness

@@ -44,6 +44,7 @@ class CheckRunner {
 
   std::optional<CheckSchedule> schedule_;
   CheckStep step_ = CheckStep::counted;  // Of the check that runs, or that has run last.
+  std::size_t failed_requests_ = 0;      // Of its last execution.
   std::map<std::string, std::set<std::string>> needs_;  // The nodes that each check has used.
   Time sampled_{};
   Duration sample_interval_{};

@@ -83,14 +83,49 @@ class CommandNetwork::ClientStream final : public ForwardingStream {
   ClientRequest* last_ = nullptr;
 };
 
+/// A request counts as failed until its response shows otherwise.
+class CommandNetwork::CountingStream final : public ForwardingStream {
+ public:
+  CountingStream(std::unique_ptr<Stream> inner, const ServerEnd& service, std::size_t& failed)
+      : ForwardingStream(std::move(inner)),
+        protocol_(service.kind.make_wire(false)),
+        failed_(failed) {}
+
+  Result<std::size_t> write_some(std::span<const Bytes> pieces, Time deadline) override {
+    const std::size_t count = TRY(inner().write_some(pieces, deadline));
+    std::string bytes;
+    for (const Bytes piece : pieces) bytes += as_text(piece).substr(0, count - bytes.size());
+    failed_ += protocol_->read_requests(bytes).size();
+    return count;
+  }
+
+  Result<std::size_t> read_some(MutableBytes buffer, Time deadline) override {
+    const std::size_t count = TRY(inner().read_some(buffer, deadline));
+    for (const WireResponse& response : protocol_->read_responses(as_text(buffer.first(count)))) {
+      const bool has_failed =
+          response.http_status >= 500 || (response.is_error && !response.is_refusal);
+      if (!has_failed && failed_ > 0) --failed_;
+    }
+    return count;
+  }
+
+ private:
+  const std::unique_ptr<WireProtocol> protocol_;
+  std::size_t& failed_;
+};
+
 Result<std::unique_ptr<Stream>> CommandNetwork::connect_once(const Endpoint& target,
                                                              Time deadline) {
   on_connect(target.host);
   std::unique_ptr<Stream> stream = TRY(env_.network.connect(target, deadline));
   has_connected_ = true;
-  if (client_.empty()) return stream;
-  return std::unique_ptr<Stream>(std::make_unique<ClientStream>(
-      *this, std::move(stream), context_.dependencies.services().service_on(target.host)));
+  const std::optional<ServerEnd> service = context_.dependencies.services().service_on(target.host);
+  if (!client_.empty()) {
+    stream = std::make_unique<ClientStream>(*this, std::move(stream), service);
+  } else if (service) {
+    stream = std::make_unique<CountingStream>(std::move(stream), *service, failed_requests_);
+  }
+  return stream;
 }
 
 Result<std::unique_ptr<Stream>> CommandNetwork::connect(const Endpoint& peer, Time deadline) {
@@ -103,6 +138,7 @@ Result<std::unique_ptr<Stream>> CommandNetwork::connect(const Endpoint& peer, Ti
     if (env_.clock.now() < gives_up && sleep_until(env_.clock.now() + listening_poll_time))
       continue;
 
+    if (client_.empty()) ++failed_requests_;
     if (!client_.empty())
       context_.system->requests.push_back({.client = client_,
                                            .text = "connect " + to_string(peer),

@@ -23,9 +23,13 @@ class CommandNetwork final : public RoutedNetwork {
   std::function<void(const std::string& node)> on_connect = [](const std::string&) {};
 
   bool has_connected() const { return has_connected_; }
+  /// Counts the requests to services that have got a server error or no response. Those of a client
+  /// are in the history instead.
+  std::size_t failed_requests() const { return failed_requests_; }
 
  private:
   class ClientStream;
+  class CountingStream;
 
   Result<std::unique_ptr<Stream>> connect_once(const Endpoint& target, Time deadline);
 
@@ -34,6 +38,7 @@ class CommandNetwork final : public RoutedNetwork {
   const std::string client_;
   std::size_t turn_ = context_.system->requests.size();
   std::size_t requests_ = 0;
+  std::size_t failed_requests_ = 0;
   bool has_connected_ = false;
 };
 

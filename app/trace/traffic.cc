@@ -30,6 +30,14 @@ std::set<std::string> id_like_words(std::string_view text) {
   return found;
 }
 
+std::string masked_key(std::string key) {
+  static const RE2 after_prefix(R"((?s)([:/]).+)", RE2::Latin1);
+  static const RE2 value(R"([^:/]*\d[^:/]*)", RE2::Latin1);
+  RE2::Replace(&key, after_prefix, R"(\1*)");
+  RE2::Replace(&key, value, "*");
+  return key;
+}
+
 ChannelName family_of(ChannelName channel) {
   static const RE2 value(R"([[:xdigit:]]{8}-[[:xdigit:]-]{27}|[[:alnum:]]*\d[[:alnum:]]*)");
   RE2::GlobalReplace(&channel.name, value, "*");

@@ -36,9 +36,11 @@ struct ChannelTraffic {
   std::size_t queries = 0;
 
   Reception reception = Reception::none;
-  std::string subscription{};  // The queue or the pattern through which it was last received.
-  bool has_messages = false;   // It is no table and no plain key.
-  bool is_missing = false;     // The server has said that it does not exist.
+  std::string subscription{};      // The queue or the pattern through which it was last received.
+  bool has_messages = false;       // It is no table and no plain key.
+  bool is_missing = false;         // The server has said that it does not exist.
+  bool has_notifications = false;  // See Reception::listening.
+  bool is_key = false;             // Unless it has messages, its name is data. See masked_key().
 };
 
 /// The attempts at one kind of write since the input began.
@@ -47,7 +49,8 @@ struct WriteAttempts {
   std::string statement{};  // "INSERT invoices"
   std::size_t count = 0;
   std::size_t accepted = 0;
-  std::string error{};  // The first one.
+  std::size_t conflicts = 0;  // They were refused because what they create exists.
+  std::string error{};        // The first one.
   Time first{};
   Time last{};
   std::set<std::size_t> inputs{};  // Those whose ids the attempts contain.
@@ -66,6 +69,9 @@ struct Traffic {
 
 /// Returns the words that may be the ids which a client has chosen, such as "order-7".
 std::set<std::string> id_like_words(std::string_view text);
+
+/// A key may contain a secret. Returns only its prefix, as in "session:*".
+std::string masked_key(std::string key);
 
 /// Returns the channel with a star for each word of its name that has a digit.
 ChannelName family_of(ChannelName channel);

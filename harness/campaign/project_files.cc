@@ -6,6 +6,7 @@
 #include <cstring>
 #include <deque>
 #include <fstream>
+#include <sstream>
 
 #include "base/text.h"
 #include "harness/campaign/files.h"
@@ -58,6 +59,26 @@ bool declares_package(const fs::path& source, std::string package) {
   std::ranges::replace(package, '/', '.');
   const std::string text = read_if_there(source).value_or("");
   return std::ranges::count(list_items(text, "\n;"), "package " + package) > 0;
+}
+
+/// An executable and a class name their sources, and a jar names its classes. A source that the
+/// program has read itself was compiled at its start, as by `go run`.
+bool has_code_of(const fs::path& build, const fs::path& source) {
+  std::error_code ignored;
+  if (fs::equivalent(build, source, ignored)) return true;
+  const bool is_native = source.extension() == ".go";
+  if (!is_native && !is_one_of(build.extension(), ".class .jar .war")) return false;
+
+  std::ifstream file(build, std::ios::binary);
+  if (is_native && file.peek() != '\177') return false;  // The first byte of ELF.
+  std::ostringstream bytes;
+  bytes << file.rdbuf();
+  const auto has = [&](const std::string& name) {
+    return bytes.view().find(name) != std::string::npos;
+  };
+  if (is_native) return has("/" + source.filename().string());
+  if (build.extension() == ".class") return has(source.filename());
+  return has(source.stem().string() + ".class") || has(source.stem().string() + "Kt.class");
 }
 
 }  // namespace
@@ -190,7 +211,8 @@ bool SourceFinder::is_built_after(const std::string& source,
   const auto changed = fs::last_write_time(directory_ / source, ignored);
   return std::ranges::any_of(builds, [&](const std::string& build) {
     return fs::is_regular_file(directory_ / build, ignored) &&
-           fs::last_write_time(directory_ / build, ignored) >= changed;
+           fs::last_write_time(directory_ / build, ignored) >= changed &&
+           has_code_of(directory_ / build, directory_ / source);
   });
 }
 

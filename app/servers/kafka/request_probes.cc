@@ -36,6 +36,7 @@ constexpr RequestProbes all_request_probes[] = {
     probes_for(ApiKey::leave_group, false, "before LeaveGroup", "after LeaveGroup"),
     probes_for(ApiKey::find_coordinator, false, "before FindCoordinator", "after FindCoordinator"),
     probes_for(ApiKey::metadata, false, "before Metadata", "after Metadata"),
+    probes_for(ApiKey::delete_records, false, "before DeleteRecords", "after DeleteRecords"),
 };
 
 }  // namespace

@@ -33,7 +33,7 @@ bool is_worth_keeping(ApiKey api) {
   using enum ApiKey;
   return api == produce || api == offset_commit || api == txn_offset_commit || api == end_txn ||
          api == list_offsets || api == offset_fetch || api == init_producer_id ||
-         api == join_group || api == leave_group;
+         api == join_group || api == leave_group || api == delete_records;
 }
 
 /// Returns whether the proxy decodes this request: either a fault can target it, or it is

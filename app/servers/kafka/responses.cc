@@ -36,6 +36,7 @@ void visit_response(ApiKey api, const WireLog::Message& response, Use use) {
       return use(message_as<AddPartitionsToTxnResponse>(response));
     case ApiKey::add_offsets_to_txn: return use(message_as<AddOffsetsToTxnResponse>(response));
     case ApiKey::end_txn: return use(message_as<EndTxnResponse>(response));
+    case ApiKey::delete_records: return use(message_as<DeleteRecordsResponse>(response));
     default: return;
   }
 }

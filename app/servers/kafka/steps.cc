@@ -98,11 +98,12 @@ class KafkaSteps {
       if (span != nullptr && exchange.api == ApiKey::fetch && exchange.is_acknowledged())
         add_fetch(exchange);
       if (span != nullptr && exchange.is_commit()) add_commit(exchange, *span);
+      if (span != nullptr && exchange.api == ApiKey::delete_records) add_deletion(exchange, *span);
     }
 
     for (const OffsetReset& reset : wire_.resets) {
-      if (source_ != nullptr && reset.partition == source_->receipt.queue &&
-          reset.offset > source_->receipt.position)
+      if (source_ != nullptr && !is_deleted_before(*reset.lookup) &&
+          reset.partition == source_->receipt.queue && reset.offset > source_->receipt.position)
         steps_.push_back(step_of(Action::skipped, *reset.lookup,
                                  fmt::format("found no offset, and began at {}", reset.offset)));
     }
@@ -114,6 +115,8 @@ class KafkaSteps {
   }
 
  private:
+  bool is_deleted_before(const Exchange& other) const { return deleted_ && *deleted_ < other.sent; }
+
   void add_fetch(const Exchange& fetch) {
     Step& step =
         steps_.emplace_back(step_of(Action::received, fetch, "fetched it", {Trait::offset}));
@@ -171,6 +174,23 @@ class KafkaSteps {
         .add(Trait::overtaken,
              span.end > source_->receipt.position + 1 && has_written_later_record(commit))
         .add(Trait::on_timer, is_timed && writes_before_commits(trace_));
+  }
+
+  /// A deletion counts as the commit of the input, unless that has come first.
+  void add_deletion(const Exchange& deletion, const OffsetSpan& span) {
+    if (deleted_ || !deletion.has_left) return;
+    const bool was_read = std::ranges::any_of(steps_, [&](const Step& one) {
+      return one.action == Action::received && one.start == deletion.start;
+    });
+    Step step = step_of(is_committed_ ? Action::marked : Action::committed, deletion,
+                        "deleted it with DeleteRecords",
+                        Traits{Trait::offset}.add(Trait::blind, !was_read));
+    step.phrase = "deleted the records before " + offsets_text({span});
+    // A partition with an error has no span.
+    steps_.push_back(with_outcome(step, deletion, ErrorCode::none));
+    if (!deletion.was_carried_out && !deletion.responded) return;
+    deleted_ = deletion.sent;
+    is_committed_ = true;
   }
 
   /// Returns whether the commit covers a later record of the partition that was finished by then.
@@ -303,6 +323,7 @@ class KafkaSteps {
   const Exchange* last_fetch_ = nullptr;
   Exchanges sends_;
   bool is_committed_ = false;
+  std::optional<Time> deleted_;
   std::map<std::size_t, Action> in_transaction_;  // The step of each process's last send.
 };
 

@@ -55,6 +55,23 @@ void add_contents(Exchange& exchange, const std::string& partition,
   }
 }
 
+/// Returns the records that a DeleteRecords asks to delete, or that its response reports as gone.
+template <class Deleting>
+std::vector<OffsetSpan> deleted_spans(const Deleting& message, const WireLog& log) {
+  std::vector<OffsetSpan> spans;
+  for (const auto& topic : message.topics) {
+    for (const auto& partition : topic.partitions) {
+      const std::string name = log.partition_name(topic.name, {}, partition.partition_index);
+      if constexpr (requires { partition.offset; }) {
+        spans.push_back({name, 0, partition.offset});
+      } else if (partition.error_code == ErrorCode::none) {
+        spans.push_back({name, 0, partition.low_watermark});
+      }
+    }
+  }
+  return spans;
+}
+
 }  // namespace
 
 std::string WireLog::partition_name(const std::string& topic, const Uuid& id,
@@ -189,6 +206,9 @@ void WireLog::read_request(Exchange& exchange, const Message& request) {
       exchange.traits.requires_stable = message_as<OffsetFetchRequest>(request).require_stable;
       break;
     case ApiKey::end_txn: exchange.commits = message_as<EndTxnRequest>(request).committed; break;
+    case ApiKey::delete_records:
+      exchange.offsets = deleted_spans(message_as<DeleteRecordsRequest>(request), *this);
+      break;
     case ApiKey::join_group: {
       const auto& join = message_as<JoinGroupRequest>(request);
       raise_timeout(timeouts.session, join.session_timeout_ms);
@@ -314,6 +334,9 @@ void WireLog::read_response(Exchange& exchange, const Message& response) {
           topics_[topic.topic_id] = *topic.name;
         }
       }
+      return;
+    case ApiKey::delete_records:
+      exchange.offsets = deleted_spans(message_as<DeleteRecordsResponse>(response), *this);
       return;
     case ApiKey::fetch: return read_fetched(exchange, response);
     case ApiKey::offset_fetch: return read_stored_offsets(exchange, response);

@@ -167,6 +167,7 @@ class AmqpProtocol final : public WireProtocol {
     using enum AmqpMethod;
     Channel& channel = channels_[command.channel];
     ParameterReader fields(command.arguments);
+    if (command.method == channel_open) unanswered_.erase(command.channel);
     switch (command.method) {
       case connection_tune_ok: {
         fields.bytes(6);
@@ -285,6 +286,7 @@ class AmqpProtocol final : public WireProtocol {
     const std::string name = exchange.empty() ? routing_key : exchange + "/" + routing_key;
     const bool has_response = channel.has_confirms || channel.has_transactions;
     if (has_response) channel.unconfirmed.insert(++channel.publishes);
+    if (!has_response && traffic != nullptr) ++unanswered_[command.channel][name];
 
     WireRequest& request =
         add_request(&request_kinds::publish, "basic.publish " + name,
@@ -366,9 +368,12 @@ class AmqpProtocol final : public WireProtocol {
   /// Without confirms, only the reason for which a channel was closed shows a refused publish.
   void count_refusal(std::uint16_t channel) {
     std::string exchange;
-    if (traffic != nullptr && refusals_.contains(channel) &&
-        RE2::PartialMatch(refusals_[channel], "exchange '([^']+)'", &exchange))
-      traffic->refuse_all(exchange + "/", refusals_[channel]);
+    if (traffic == nullptr || !refusals_.contains(channel) ||
+        !RE2::PartialMatch(refusals_[channel], "exchange '([^']+)'", &exchange))
+      return;
+    for (const auto& [name, count] : std::exchange(unanswered_[channel], {})) {
+      if (name.starts_with(exchange + "/")) traffic->refuse_sent(name, count, refusals_[channel]);
+    }
   }
 
   /// Responds to each publish that the tag covers.
@@ -479,6 +484,8 @@ class AmqpProtocol final : public WireProtocol {
   std::string foreign_;
   std::map<std::uint16_t, Channel> channels_;
   std::map<std::uint16_t, std::string> refusals_;  // Of the channels that a publish has closed.
+  /// How many publishes without confirms each channel has sent to each destination.
+  std::map<std::uint16_t, std::map<std::string, std::size_t>> unanswered_;
   std::vector<WireRequest> requests_;
   std::vector<WireResponse> responses_;
 };

@@ -122,8 +122,11 @@ std::vector<QueueEvent> deletions_in(const Command& command) {
   }
   if (name == "LREM") add(key, {named}).body = word(3);
   if (name == "LTRIM") add(key, {outside, number(2), number(3)});
-  if (name == "XGROUP" && in_capitals(key) == "DELCONSUMER")
-    add(word(2), {held}).verb += " DELCONSUMER";
+  if (name == "XGROUP" && in_capitals(key) == "DELCONSUMER") {
+    QueueEvent& event = add(word(2), {held});
+    event.verb += " DELCONSUMER";
+    event.owner = word(3) + " " + word(4);
+  }
   if (name != "XTRIM" && name != "XADD") return events;
 
   const std::size_t limit = word(3) == "=" || word(3) == "~" ? 4 : 3;
@@ -201,6 +204,9 @@ std::vector<QueueEvent> entries_in(const Command& command, std::span<const Redis
   QueueEvent model{Kind::delivered, command[1], command.front()};
   if (after_option(command, "NOACK")) model = {Kind::taken, "", "XREADGROUP NOACK"};
   if (command.front() == "XREAD") model.kind = Kind::read;
+  // XREADGROUP, XCLAIM and XAUTOCLAIM have the group and the consumer at the same place.
+  if (model.kind == Kind::delivered && command.size() > 3)
+    model.owner = command[2] + " " + command[3];
 
   std::vector<QueueEvent> events;
   for (std::size_t index = 0; index < reply.size();) {

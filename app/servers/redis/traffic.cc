@@ -26,6 +26,9 @@ CountedRequest counted_command(const WireRequest& request) {
   if (RE2::FullMatch(name, has_no_key_first)) {
     counted.variant = std::exchange(counted.channel, {});
     counted.statement = name;
+  } else if (counted.kind != message) {
+    counted.is_key = true;
+    counted.variant = std::exchange(counted.statement, name + " " + masked_key(counted.channel));
   }
   return counted;
 }
@@ -34,8 +37,9 @@ void count_redis_result(const WireRequest& request, char type, std::span<const R
                         TrafficCounter& counter) {
   const bool is_error = (type == '-' || type == '!') && !words.empty();
   const std::string_view error = is_error ? words.front().text : "";
-  // A client reacts to this error by sending the text of its script.
-  if (request.parts.size() < 2 || error.starts_with("NOSCRIPT")) return;
+  // A client reacts to NOSCRIPT by sending its script. After BUSYGROUP it has the group it wants.
+  if (request.parts.size() < 2 || error.starts_with("NOSCRIPT") || error.starts_with("BUSYGROUP"))
+    return;
 
   if (!asks_for_messages(request)) {
     if (request.kind != nullptr && request.kind != &request_kinds::ack)

@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 
 #include <cstring>
+#include <filesystem>
 #include <fstream>
 #include <ranges>
 
@@ -272,6 +273,10 @@ void Processes::on_exec(Thread& thread) {
     if (word_at(entry) == AT_SYSINFO_EHDR) tracee.put(entry + 8, thread.process->vdso);
     if (word_at(entry) == AT_RANDOM) hardware_.getrandom(thread, word_at(entry + 8), 16);
   }
+
+  std::error_code ignored;
+  container_.note_read(
+      std::filesystem::read_symlink("/proc/" + std::to_string(tracee.id()) + "/exe", ignored));
 
   timers_.on_exec(*thread.process);
   futexes_.wake_changed();

@@ -29,6 +29,7 @@ class TraceOf {
   void add(std::string_view word) {
     if (word == "fetch") exchange(ApiKey::fetch);
     if (word == "commit") exchange(ApiKey::offset_commit);
+    if (word == "delete") exchange(ApiKey::delete_records);
     if (word == "reset")
       wire_->resets.push_back({start(), "in-0", 6, &exchange(ApiKey::list_offsets)});
     if (word == "insert") call("insert into invoices values ('id0000')");
@@ -173,6 +174,19 @@ TEST_CASE("cause: a fault after an early commit counts until the write is due") 
         Mistake::ack_of_failure);
   CHECK(mistake_in(loss_in("fetch commit wait wait outage", "fetch commit insert")) ==
         Mistake::none);
+}
+
+TEST_CASE("cause: DeleteRecords counts as a commit") {
+  CHECK(mistake_in(loss_in("delete")) == Mistake::deletes_unread);
+  CHECK(loss_in("fetch delete kill", "fetch delete insert").text.starts_with("it deleted"));
+  CHECK(loss_in("fetch commit kill delete").text.starts_with("it committed"));
+}
+
+TEST_CASE("cause groups: the most frequent fix stands for its group") {
+  const Fix close{Mistake::ack_on_close, {}, "close", ""};
+  const Fix timer{Mistake::ack_on_timer, {}, "timer", ""};
+  const std::vector<Explanation> causes{{"a", &close}, {"b", &timer}, {"c", &timer}};
+  CHECK(group_by_cause(causes, "lost").front().cause.text == "b");
 }
 
 TEST_CASE("cause groups: each mistake has one group, and the largest comes first") {

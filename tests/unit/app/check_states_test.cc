@@ -58,6 +58,13 @@ TEST_CASE("checks: each step of a run has one successor for each result") {
   }
 }
 
+TEST_CASE("checks: a sample whose request has failed after a fault is no violation") {
+  CheckExecution execution{CheckOutcome::violated, true, false, FaultExposure::earlier, true};
+  CHECK(next_step(CheckStep::first, execution) == CheckStep::skipped);
+  execution.exposure = FaultExposure::none;
+  CHECK(next_step(CheckStep::first, execution) == CheckStep::counted);
+}
+
 TEST_CASE("checks: a failed assertion is told from other errors") {
   const std::pair<std::vector<std::string>, std::string> table[] = {
       {{"Traceback (most recent call last):", "AssertionError: seat-4"}, "AssertionError: seat-4"},

@@ -71,6 +71,18 @@ TEST_CASE("init: servers are one cluster only if a setting joins them") {
   }
 }
 
+TEST_CASE("init: a shared env file does not join servers") {
+  ComposeService first{.name = "a", .hosts = {"a"}};
+  ComposeService second{.name = "main", .hosts = {"main"}};
+  first.values["DB_PRIMARY_HOST"] = "main";
+  first.origins["DB_PRIMARY_HOST"] = ".env";
+  const ComposeService* both[] = {&first, &second};
+  CHECK(cluster_leaders(both, {}) == std::vector<std::size_t>{1, 1});
+  second.values = first.values;
+  second.origins = first.origins;
+  CHECK(cluster_leaders(both, {}) == std::vector<std::size_t>{0, 1});
+}
+
 TEST_CASE("init: a command loses its file watcher, and nothing else") {
   const std::pair<const char*, const char*> cases[] = {
       {"npx nodemon -L --watch src src/a.js", "node src/a.js"},

@@ -50,13 +50,20 @@ TEST_CASE("baseline: a consumer has to receive something") {
     system.shop.expectation.program.unused = {GENERATE(as<std::string>(), "db:let*", "mail")};
     CHECK(system.defects().empty());
   }
-  SECTION("requests and its own messages count only if no channel is unread") {
-    if (GENERATE(false, true)) {
-      system.shop.trace.traffic.channels[{"mail"}].written = 1;
-    } else {
-      system.mail.counter.add({CountedRequest::Kind::message, "beats"}, "");
-      system.mail.counter.add_received("beats", "beats");
-    }
+  SECTION("requests do not count") {
+    system.shop.trace.traffic.channels[{"mail"}].written = 1;
+    CHECK(system.defects() == idle);
+  }
+  SECTION("notifications do not count") {
+    system.mail.counter.add_subscription("beat*", Reception::listening);
+    system.mail.counter.add({CountedRequest::Kind::message, "beats"}, "");
+    system.mail.counter.add_received("beats", "beat*", 2);
+    CHECK(system.defects() == idle);
+  }
+  SECTION("the messages of its own instances count only if no channel is unread") {
+    system.mail.expectation.program.count = 2;
+    system.mail.counter.add({CountedRequest::Kind::message, "beats"}, "");
+    system.mail.counter.add_received("beats", "beats", 2);
     CHECK(system.defects().empty());
     system.shop.counter.add(unread, "");
     CHECK(system.defects() == idle);
@@ -151,6 +158,66 @@ TEST_CASE("traffic: a message of NATS serves the pattern that it matches") {
   wire->read_requests("SUB a.* 1\r\nSUB b 2\r\nSUB _INBOX.x 3\r\n");
   wire->read_responses("MSG a.x 1 1\r\nx\r\n");
   CHECK(system.rows() == "db:b: 0 read by shop\ndb:a.x: 1 read by shop\n");
+}
+
+TEST_CASE("baseline: what exists already may be refused if its channel accepts writes") {
+  TwoServices system;
+  const WireResponse refusal =
+      GENERATE(WireResponse{"duplicate key value", true},
+               WireResponse{.text = "400", .is_error = true, .data = "resource_already_exists"});
+  for (std::size_t input = 0; input < input_count; ++input) {
+    const CountedRequest parts[] = {{.channel = "a", .content = id_of_input(input)}};
+    system.shop.counter.add_response(parts, refusal);
+  }
+  CHECK(system.defects().size() == 1);
+  system.shop.counter.add({.channel = "a", .statement = "UPDATE a"}, "");
+  CHECK(system.defects().empty());
+}
+
+TEST_CASE("baseline: a group of Redis may be created for each record") {
+  TwoServices system;
+  const std::unique_ptr<WireProtocol> wire = kind_speaking("redis")->make_wire(false);
+  wire->traffic = &system.shop.counter;
+  for (std::size_t input = 0; input < input_count; ++input) {
+    wire->read_requests("*5\r\n+XGROUP\r\n+CREATE\r\n+in\r\n+g\r\n+0\r\n");
+    wire->read_responses("-BUSYGROUP\r\n");
+  }
+  CHECK(system.defects().empty());
+}
+
+TEST_CASE("baseline: three refused records are enough") {
+  TwoServices system;
+  system.shop.trace.input.resize(30, system.shop.trace.input.back());
+  for (std::size_t input = 0; input < 3; ++input) {
+    CHECK(system.defects().empty());
+    system.shop.counter.add({.channel = "a", .content = id_of_input(input)}, "no table");
+  }
+  CHECK(system.defects().size() == 1);
+}
+
+TEST_CASE("baseline: a quiet service may warn, or miss an address that no message needs") {
+  TwoServices system;
+  system.mail.trace.error_lines.push_back({"WARNING: running as root", "", false});
+  system.mail.trace.missing_addresses.insert("collector");
+  CHECK(system.defects().empty());
+  system.mail.trace.missing_addresses.insert("localhost:6379");
+  CHECK(system.defects().size() == 1);
+}
+
+TEST_CASE("traffic: neither a path nor the value in a key is shown") {
+  TwoServices system;
+  const std::unique_ptr<WireProtocol> wire = kind_speaking("redis")->make_wire(false);
+  wire->traffic = &system.shop.counter;
+  wire->read_requests("*2\r\n+INCR\r\n+key:secret\r\n*2\r\n+GET\r\n+secret_1\r\n");
+  wire->read_responses("-WRONGTYPE\r\n+x\r\n");
+  system.shop.counter.add_response(
+      counted_parts_of({&request_kinds::http_write, "POST /secret"}, *kind_speaking("http")),
+      {"404", true});
+  std::string shown = system.rows();
+  for (const auto& [key, attempts] : system.shop.trace.traffic.writes)
+    shown += refusal_text(attempts) + attempts.channel.text();
+  CAPTURE(shown);
+  CHECK(shown.find("secret") == std::string::npos);
 }
 
 TEST_CASE("logs: the message of a long line of JSON comes first") {

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <rapidcheck.h>
 
+#include "app/protocols/traffic_counter.h"
 #include "app/protocols/wire_protocol.h"
 #include "app/queues/queue_log.h"
 #include "base/text.h"
@@ -243,6 +244,27 @@ TEST_CASE("queues: a purge of RabbitMQ deletes the messages that wait") {
   with.send(amqp_frame(1, "\0\x32\0\x1e\0\0\2in\0"s));
   with.receive(amqp_frame(1, "\0\x32\0\x1f\0\0\0\2"s));
   CHECK(with.commits() == "-xx");
+}
+
+TEST_CASE("queues: deleting a consumer of Redis deletes only what it holds") {
+  const std::string owner = GENERATE("g a", "g b", "h a");
+  QueueConversation with("redis", "in {}-0");
+  with.send(resp("XREADGROUP GROUP g a STREAMS in >") + resp("XGROUP DELCONSUMER in " + owner));
+  with.receive("*1\r\n*2\r\n+in\r\n*1\r\n*2\r\n+1-0\r\n" + resp("v id0000") + ":1\r\n");
+  CHECK(with.commits() == (owner == "g a" ? "x--" : "---"));
+}
+
+TEST_CASE("traffic: RabbitMQ refuses only the publishes of the channel that it closes") {
+  AppTrace trace = trace_with(program_with(), {});
+  TrafficCounter counter{trace.traffic, "mq", trace, trace.identity.input_ids()};
+  const std::unique_ptr<WireProtocol> wire = wire_of("rabbitmq", true);
+  wire->traffic = &counter;
+  for (int sent = 0; sent < 3; ++sent) counter.add({CountedRequest::Kind::message, "x/k"}, "");
+  wire->read_requests(amqp_consume(false) + basic_method(40, "\0\0\1x\1k\0"s) +
+                      amqp_frame(2, "\0\x3c\0\0"s + amqp_tag(1) + "\0\0"s) + amqp_frame(3, "m"));
+  wire->read_responses(amqp_frame(1, "\0\x14\0\x28\1\x94\17no exchange 'x'\0\x3c\0\x28"s));
+  CHECK(trace.traffic.sum_of(&ChannelTraffic::refused) == 1);
+  CHECK(trace.traffic.has_written());
 }
 
 TEST_CASE("queues: JetStream deletes one message, or all before it") {

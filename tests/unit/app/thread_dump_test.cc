@@ -1,7 +1,11 @@
 // Tests the reading of thread dumps, and the choice of the thread that waits for a request.
 #include "app/explain/thread_dump.h"
 
+#include <cstdlib>
+#include <fstream>
+
 #include "catch2.h"
+#include "harness/campaign/project_files.h"
 #include "reports/explanation_text.h"
 
 namespace faultline::harness {
@@ -67,6 +71,25 @@ TEST_CASE("thread dump: a source that is newer than its build must still have th
     CHECK(dump.threads[0][1].is_own);
     CHECK(dump.threads[0][2].is_own != is_newer);
   }
+}
+
+TEST_CASE("lines: only a file with the code of a source is its build") {
+  std::string folder = std::filesystem::temp_directory_path() / "builds-XXXXXX";
+  REQUIRE(::mkdtemp(folder.data()) != nullptr);
+  const std::pair<const char*, const char*> files[] = {{"main.go", ""},
+                                                       {"Job.java", ""},
+                                                       {"config.yaml", "/main.go"},
+                                                       {"sh", "\177ELF"},
+                                                       {"worker", "\177ELF /main.go"},
+                                                       {"log.jar", "Log.class"},
+                                                       {"job.jar", "a/Job.class"}};
+  for (const auto& [name, text] : files) std::ofstream(folder + "/" + name) << text;
+  const SourceFinder sources(folder, {});
+  CHECK(!sources.is_built_after("main.go", {"config.yaml", "sh", "job.jar"}));
+  CHECK(!sources.is_built_after("Job.java", {"log.jar"}));
+  CHECK(sources.is_built_after("main.go", {"worker"}));
+  CHECK(sources.is_built_after("Job.java", {"job.jar"}));
+  std::filesystem::remove_all(folder);
 }
 
 TEST_CASE("thread dump: the sender is blamed, and not the thread that waits for it") {
