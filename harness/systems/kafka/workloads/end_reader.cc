@@ -1,6 +1,7 @@
 #include "harness/systems/kafka/workloads/end_reader.h"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -137,17 +138,35 @@ void EndReader::run(Env& env, const Options& options) {
   askers.join();
 }
 
+// The log checker takes a fetched record as evidence that unread records before it are lost. These
+// fetches skip to the end, so that holds only if another reader has read the whole partition.
+std::vector<EndReader::Read> EndReader::reads_for(const checkers::LogHistory& history) const {
+  std::set<checkers::PartitionIndex> read_to_end;
+  for (const checkers::LogOperation& one : history.operations) {
+    if (one.final_read && one.outcome == checkers::Outcome::ok &&
+        one.end_offset != checkers::no_offset)
+      read_to_end.insert(one.end_partition);
+  }
+
+  std::vector<Read> reads = reads_;
+  std::erase_if(reads, [&](const Read& read) {
+    return read.is_fetch && !read_to_end.contains(read.record.partition);
+  });
+  return reads;
+}
+
 std::vector<EndReader::Answer> EndReader::add_to(checkers::LogHistory& history, Time zero) const {
-  if (reads_.empty()) return {};
+  const std::vector<Read> reads = reads_for(history);
+  if (reads.empty()) return {};
 
   // The two events of each read, in order: the sequence, the read, and whether it completes.
   std::vector<std::tuple<std::uint64_t, std::size_t, bool>> events;
   std::map<checkers::PartitionIndex, std::int32_t> last_epochs;
-  for (std::size_t i = 0; i < reads_.size(); ++i) {
-    events.emplace_back(reads_[i].invoked.sequence, i, false);
-    events.emplace_back(reads_[i].completed.sequence, i, true);
-    std::int32_t& last = last_epochs[reads_[i].record.partition];
-    last = std::max(last, reads_[i].leader_epoch);
+  for (std::size_t i = 0; i < reads.size(); ++i) {
+    events.emplace_back(reads[i].invoked.sequence, i, false);
+    events.emplace_back(reads[i].completed.sequence, i, true);
+    std::int32_t& last = last_epochs[reads[i].record.partition];
+    last = std::max(last, reads[i].leader_epoch);
   }
   std::ranges::sort(events);
 
@@ -159,10 +178,10 @@ std::vector<EndReader::Answer> EndReader::add_to(checkers::LogHistory& history, 
     process = std::max(process, history.names.processes.rbegin()->first + 1);
   history.names.processes[process] = history.names.processes[process + 1] = end_reader_name;
 
-  std::vector<checkers::LogOperation> added(reads_.size());
+  std::vector<checkers::LogOperation> added(reads.size());
   std::vector<std::uint32_t> preceding;  // For each added event, the old events before it.
   for (const auto& [sequence, i, completes] : events) {
-    const Moment& moment = completes ? reads_[i].completed : reads_[i].invoked;
+    const Moment& moment = completes ? reads[i].completed : reads[i].invoked;
     (completes ? added[i].completion_index : added[i].invoke_index) =
         moment.events + static_cast<std::uint32_t>(preceding.size());
     (completes ? added[i].completed : added[i].invoked) = moment.at - zero.time_since_epoch();
@@ -181,8 +200,8 @@ std::vector<EndReader::Answer> EndReader::add_to(checkers::LogHistory& history, 
   for (checkers::OperationDetails& details : history.details) renumber(details.decided_at);
   history.event_count += static_cast<std::uint32_t>(preceding.size());
 
-  for (std::size_t i = 0; i < reads_.size(); ++i) {
-    const Read& read = reads_[i];
+  for (std::size_t i = 0; i < reads.size(); ++i) {
+    const Read& read = reads[i];
     checkers::LogOperation& poll = history.operations.emplace_back(added[i]);
     poll.kind = checkers::OperationKind::poll;
     poll.outcome = checkers::Outcome::ok;
@@ -201,8 +220,8 @@ std::vector<EndReader::Answer> EndReader::add_to(checkers::LogHistory& history, 
   std::ranges::sort(history.operations, {}, &checkers::LogOperation::invoke_index);
 
   std::vector<Answer> answers;
-  for (std::size_t i = 0; i < reads_.size(); ++i) {
-    const Read& read = reads_[i];
+  for (std::size_t i = 0; i < reads.size(); ++i) {
+    const Read& read = reads[i];
     if (read.is_fetch) continue;
     const auto poll = std::ranges::lower_bound(history.operations, added[i].invoke_index, {},
                                                &checkers::LogOperation::invoke_index);

@@ -78,6 +78,7 @@ class EndReader {
   };
 
   Moment now();
+  std::vector<Read> reads_for(const checkers::LogHistory& history) const;
 
   ClientHistory& history_;
   std::uint64_t moments_ = 0;

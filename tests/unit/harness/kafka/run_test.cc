@@ -491,6 +491,18 @@ TEST_CASE("run: a producer that expires because its partition is full is not mis
   CHECK(run_scenario(scenario, 1).outcome == RunResult::Outcome::valid);
 }
 
+TEST_CASE("run: records are not lost just because the final read never began") {
+  const Scenario scenario = read(R"(duration = "3s"
+    topic = [{ name = "a" }, { name = "b" }]
+    producer = [{ name = "w", topics = ["a"] }]
+    pipeline = [{ name = "p", topics = ["a"], to = "b" }]
+    liveness.bound = "3s"
+    cluster.config = { "transaction.max.timeout.ms" = 1000 })");
+  const RunResult result = run_scenario(scenario, 1);
+  CHECK(count_of(result, checkers::anomaly::no_progress) == 1);
+  CHECK(count_of(result, checkers::anomaly::lost_write) == 0);
+}
+
 TEST_CASE("run: very short timeouts of sessions and producers break no rule") {
   const Scenario scenario = read(GENERATE(R"(duration = "3s"
     topic = [{ name = "a" }]
