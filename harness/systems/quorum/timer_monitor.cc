@@ -78,6 +78,7 @@ class TimerMonitor {
 }  // namespace
 
 void watch_timers(Run& run, quorum::Node& node, std::function<void(checkers::Finding)> report) {
+  run.count(prevotes_examined, 0);  // A sole voter has none, and the result says so.
   // The node's two listeners own the monitor together.
   const auto monitor = std::make_shared<TimerMonitor>(run, node.core(), std::move(report));
   node.on_input([monitor](Time now, const raft::Input& input) { monitor->take(now, input); });
