@@ -20,7 +20,7 @@ struct SmallBroker : BrokerWorld {
 };
 
 Slice filling() {
-  protocol::BatchBuilder builder({});
+  protocol::BatchBuilder builder;
   builder.append(1'700'000'000'000, Slice::copy_of("key"),
                  Slice::copy_of(std::string(filling_bytes, 'x')), {});
   return std::move(builder).build().value();
