@@ -49,6 +49,7 @@ def test_one_run_tells_which_mutants_would_change_it(folder):
     (folder / "marks").touch()
     assert subprocess.call("./a.out", env={"FAULTLINE_MUTANT_MARKS": "marks"}) == 13
     [(_, marks, _)] = recording.entries(folder / "marks")
+    assert subprocess.call("./a.out", env={"FAULTLINE_MUTANT": "4fd2f56e"}) == 2
 
     assert EXPECTED == {
         f"{one.operator}: {one.code}": (

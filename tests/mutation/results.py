@@ -80,6 +80,8 @@ class Report:
         parts = [
             f"{len(self.results)} mutants, after {runs} without a mutant:",
             table_text(self.sites()),
+            "different: the mutant would have changed a run. The first three columns are all "
+            "mutants,\nand the others count the guards among them.",
         ]
         if not self.sample:
             return "\n\n".join(parts)
@@ -94,11 +96,13 @@ class Report:
             if self.results[one]["outcome"] == outcome
         ]
         parts += [
-            f"{score['all']['killed']} of {len(self.sample)} killed, {crashes} of them by a crash "
-            f"or an assertion. Of the others, {harmless} are in harmless.toml.",
+            f"{score['all']['killed']} of {len(self.sample)} in the sample killed, {crashes} of "
+            f"them by a crash or an assertion. Of the others, {harmless} are in harmless.toml.",
             table_text(score),
             *([ADVICE, "\n".join(survivors)] if survivors else []),
         ]
+        if len(self.sample) == 1 and (command := self.results[self.sample[0]].get("replay")):
+            parts.append(f"To replay it:\n{command}")
         if score["all"]["not tried"]:
             parts.append("The budget has ended. The same command goes on.")
         return "\n\n".join(parts)
@@ -145,7 +149,8 @@ class Report:
 
         head = "".join(f"<td><b>{name}</b>" for name in ("file", *OUTCOMES[:-1]))
         index = (
-            f"{STYLE}<title>Mutants</title><pre>{html.escape(self.text())}</pre><table><tr>{head}"
+            f"{STYLE}<title>Mutants</title><h1>Mutants</h1>"
+            f"<pre>{html.escape(self.text())}</pre><table><tr>{head}"
         )
         write_file(folder / "index.html", (index + "\n".join(rows)).encode())
         return folder / "index.html"

@@ -24,7 +24,13 @@ enum Mark : std::uint8_t { reached = 1, different = 2 };
 
 inline std::uint8_t marks[sites_max];
 /// The number of the mutant that is on. Numbers begin at 1.
-inline const int chosen = std::atoi(std::getenv("FAULTLINE_MUTANT") ?: "0");
+inline const int chosen = [] {
+  char* end = nullptr;
+  const long number = std::strtol(std::getenv("FAULTLINE_MUTANT") ?: "0", &end, 10);
+  if (*end == '\0' && number >= 0 && number < long{sites_max}) return static_cast<int>(number);
+  std::fputs("FAULTLINE_MUTANT takes a number: see ./dev mutants --only NAME\n", stderr);
+  std::_Exit(2);
+}();
 
 [[gnu::always_inline]] constexpr bool decide(int site, bool original, bool mutated) {
   if (std::is_constant_evaluated()) return original;
