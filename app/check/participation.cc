@@ -176,10 +176,36 @@ bool is_disconnected(std::span<const TracedApp> applications, const TracedApp& o
     return true;
   // A service that listens or polls may just have had nothing to do.
   if (!trace.ports.empty() || trace.traffic.sum_of(&ChannelTraffic::queries) > 0) return false;
-  // Any other address may be for telemetry. It counts only if messages lack their reader.
+  // Any other address may be for telemetry, and a logged error may be harmless. They count only if
+  // messages lack their reader.
+  const bool shows_error = !trace.missing_addresses.empty() || !trace.error_lines.empty();
   return !trace.last_server_error.empty() ||
-         (!trace.missing_addresses.empty() && trace.rows.empty() &&
-          !unread_channels_in(applications).empty());
+         (shows_error && trace.rows.empty() && !unread_channels_in(applications).empty());
+}
+
+/// A process may outlive the thread or the child that has consumed for it.
+bool is_stopped_consumer(std::span<const TracedApp> applications, const TracedApp& own) {
+  if (own.trace.error_lines.empty() || own.trace.system->has_violation()) return false;
+  Time last_request{};
+  for (const auto& [moment, times] : own.trace.moments)
+    last_request = std::max(last_request, times.back().at);
+
+  return std::ranges::any_of(own.trace.traffic.channels, [&](const auto& entry) {
+    const auto& [name, channel] = entry;
+    if (channel.received == 0 || channel.has_notifications || is_unused(applications, name.text()))
+      return false;
+    std::size_t written = 0;
+    std::size_t received = 0;
+    Time last_write{};
+    for (const TracedApp& one : applications) {
+      written += traffic_on(name, one).written;
+      received += traffic_on(name, one).received;
+      for (const auto& [key, attempts] : one.trace.traffic.writes) {
+        if (attempts.channel == name) last_write = std::max(last_write, attempts.last);
+      }
+    }
+    return 2 * received < written && last_request < last_write;
+  });
 }
 
 std::optional<Defect::Kind> inactivity_of(std::span<const TracedApp> applications,
@@ -193,6 +219,7 @@ std::optional<Defect::Kind> inactivity_of(std::span<const TracedApp> application
       !own.trace.has_finished)
     return Defect::Kind::keeps_ending;
   if (is_idle_consumer(applications, own)) return Defect::Kind::idle_consumer;
+  if (is_stopped_consumer(applications, own)) return Defect::Kind::stopped_consumer;
   if (is_disconnected(applications, own)) return Defect::Kind::disconnected;
   return std::nullopt;
 }

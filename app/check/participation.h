@@ -17,6 +17,7 @@ struct Defect {
     refused_write,
     disconnected,  // It has exchanged no data, and there is a sign of an error.
     idle_consumer,
+    stopped_consumer,  // It has logged an error, and left most of its messages unread.
   };
 
   Kind kind;

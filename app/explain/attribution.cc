@@ -10,6 +10,33 @@ constexpr std::size_t attributed_max = 2000;
 
 bool is_plain_write(const ServerCall& call) { return call.is_write() && !is_commit(call.kind); }
 
+/// Returns each write without an id, and the input whose key it has. A key is a word with a digit
+/// that the writes of only one input have sent to that server.
+std::map<const ServerCall*, std::optional<std::size_t>> inputs_by_keys(const WireTrace& wire) {
+  constexpr std::size_t key_bytes_min = 8;  // A shorter word may be an amount.
+  std::map<std::pair<std::string, std::string>, std::set<std::size_t>> senders;
+  for (const ServerCall& call : wire.calls) {
+    if (!is_plain_write(call) || call.inputs.empty()) continue;
+    for (const std::string& word : words_in(call.text + " " + call.data)) {
+      if (word.size() >= key_bytes_min && word.find_first_of("0123456789") != std::string::npos)
+        senders[{call.server, word}].insert(call.inputs.begin(), call.inputs.end());
+    }
+  }
+
+  std::map<const ServerCall*, std::optional<std::size_t>> found;
+  for (const ServerCall& call : wire.calls) {
+    if (!is_plain_write(call) || !call.inputs.empty()) continue;
+    std::set<std::size_t> inputs;
+    for (const std::string& word : words_in(call.text + " " + call.data)) {
+      const auto known = senders.find({call.server, word});
+      if (known != senders.end() && known->second.size() == 1)
+        inputs.insert(*known->second.begin());
+    }
+    found[&call] = inputs.size() == 1 ? std::optional(*inputs.begin()) : std::nullopt;
+  }
+  return found;
+}
+
 }  // namespace
 
 Attribution::Attribution(const AppTrace& baseline) {
@@ -62,6 +89,20 @@ Attribution::Attribution(const AppTrace& baseline) {
   }
 }
 
+void Attribution::add_follow_ups(const WireTrace& baseline, const WireTrace& run) {
+  auto writes = inputs_by_keys(baseline);
+  writes.merge(inputs_by_keys(run));
+
+  // A time may match by chance. And a write that matches nothing may be the one that seems missing.
+  std::set<std::string> unclear;
+  for (const auto& [call, input] : writes) {
+    if (!input) unclear.insert(statement_of(*call));
+  }
+  for (const auto& [call, input] : writes) {
+    if (!unclear.contains(statement_of(*call))) inputs_of_calls_[call] = input;
+  }
+}
+
 Attribution::Words Attribution::telling_words_in(std::string_view text) const {
   Words words;
   for (std::string& word : words_in(text)) {
@@ -80,11 +121,10 @@ Attribution::Fingerprint Attribution::fingerprint_of(const ServerCall& call) con
 }
 
 bool Attribution::is_for(const ServerCall& call, std::optional<std::size_t> input) const {
-  if (!input || inputs_of_writes_.empty() || !call.inputs.empty() || !is_plain_write(call))
-    return false;
+  if (!input || !call.inputs.empty() || !is_plain_write(call)) return false;
 
   const auto [known, is_new] = inputs_of_calls_.try_emplace(&call);
-  if (is_new) {
+  if (is_new && !inputs_of_writes_.empty()) {
     const auto found = inputs_of_writes_.find(fingerprint_of(call));
     if (found != inputs_of_writes_.end()) known->second = found->second;
   }

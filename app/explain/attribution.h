@@ -20,6 +20,10 @@ class Attribution {
  public:
   explicit Attribution(const AppTrace& baseline);
 
+  /// Also attributes the writes that find a row again by a value which only one input's own
+  /// write has, such as a generated key. Requires: the traces outlive this object.
+  void add_follow_ups(const WireTrace& baseline, const WireTrace& run);
+
   /// Returns whether `call` is the write that the baseline makes for `input`.
   bool is_for(const ServerCall& call, std::optional<std::size_t> input) const;
   /// Returns the inputs that contain each telling word of the record. The rarest word comes first.

@@ -347,6 +347,9 @@ std::string defect_text(const Defect& defect, const WireTrace& wire, const Proce
     case Defect::Kind::keeps_ending: return exits_text(process);
     case Defect::Kind::refused_write: return refusal_text(wire.traffic.writes.at(defect.write));
     case Defect::Kind::idle_consumer: return idleness_text(wire.traffic);
+    case Defect::Kind::stopped_consumer:
+      return "it has logged an error and stopped sending requests, with most of its messages "
+             "unread";
     case Defect::Kind::disconnected:
       return "it has received no message or request, and has written nothing for the input";
     case Defect::Kind::unsupported: break;
@@ -366,7 +369,8 @@ std::string unused_item_for(const Defect& defect, const Traffic& traffic, const 
   if (defect.kind == Defect::Kind::keeps_ending || defect.kind == Defect::Kind::unsupported)
     return {};
   const std::vector<ChannelName> idle = idle_channels_of(traffic, true);
-  return idle.size() == 1 ? idle.front().text() : program.name;
+  return idle.size() == 1 && defect.kind == Defect::Kind::idle_consumer ? idle.front().text()
+                                                                        : program.name;
 }
 
 }  // namespace

@@ -242,6 +242,10 @@ std::span<const CauseRow> cause_table() {
       {stall, "request-failed", "refused+request", none, "its last request {0}{last_line}"},
       {stall, "left-group", "left =left", slow_poll, "it left its group {n0} while it ran"},
       {stall, "library-no-offsets", "violated", of_library, "{0}"},
+      {stall, "commit-retried", "evicted =evicted-reassigned* =evicted+last-reassigned",
+       no_recovery,
+       "it was no longer a member of its group, which refused its commit {n0}. It did not join "
+       "again between these attempts"},
       {stall, "last-abort", "aborted", no_rewind,
        "it aborted its last transaction, and did not read the input again"},
       {stall, "fatal-error", "refused", no_recovery,

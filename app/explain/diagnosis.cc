@@ -28,7 +28,16 @@ using checkers::Guarantee;
 using checkers::OutputRecord;
 using Failures = std::vector<const Mismatch*>;
 
-constexpr std::size_t changed_bytes_shown = 120;
+/// Quotes a part of `value` in which it differs from `other`.
+std::string quoted_difference(const std::string& value, const std::string& other) {
+  constexpr std::size_t bytes_shown = 120;
+  constexpr std::size_t context_bytes = 30;
+  const auto same =
+      static_cast<std::size_t>(std::ranges::mismatch(value, other).in1 - value.begin());
+  const bool is_in_view =
+      same + context_bytes <= bytes_shown || std::max(value.size(), other.size()) <= bytes_shown;
+  return quoted_bytes(is_in_view ? value : "..." + value.substr(same - context_bytes), bytes_shown);
+}
 
 /// The records of a run that break one rule.
 struct WrongRecords {
@@ -269,8 +278,8 @@ class VerdictReporter {
         {program_rules::wrong_value,
          fmt::format("{} {} a wrong value{}, such as {}{} instead of {}", share_of(changed.size()),
                      is_last_value() ? "ended with" : "had", members, key,
-                     quoted_bytes(first.written->id, changed_bytes_shown),
-                     quoted_bytes(first.expected->id, changed_bytes_shown)),
+                     quoted_difference(first.written->id, first.expected->id),
+                     quoted_difference(first.expected->id, first.written->id)),
          groups_of(changed, "wrong",
                    [this](const Mismatch& one) { return explain_changed(one); })});
   }

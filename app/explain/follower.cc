@@ -86,6 +86,7 @@ struct RecordFollower::Histories {
   FollowedRecord followed;
   Steps run;
   Steps baseline;
+  std::string missing_write{};  // If set, the record has been written, and lacks only this.
 
   bool is_traceable() const { return first_step(baseline, Action::written) != nullptr; }
   /// A record that was never received was not written either, whether or not a write would show.
@@ -171,6 +172,8 @@ Explanation RecordFollower::cause_of(Symptom symptom, Histories histories) const
   words.missing = (needs_commit ? "the commit of the write of " : "it had written ") + words.it;
   if (needs_commit && is_sql(*static_cast<const ServerCall*>(written->request)->kind))
     words.missing = "the COMMIT of " + words.it;
+  if (!histories.missing_write.empty())
+    words.missing = fmt::format("its {} for {}", quoted_bytes(histories.missing_write), words.it);
 
   Explanation found{fmt::format(
       "the cause is not known, because even in the baseline no request shows the write of {} to {}",
@@ -294,6 +297,7 @@ Explanation RecordFollower::explain_wrong(const OutputRecord& record,
 
   if (std::optional<Explanation> found = explain_by_gap(record)) return *found;
   if (!record.inputs.empty()) {
+    if (std::optional<Explanation> found = explain_by_follow_up(with_input(record))) return *found;
     Histories histories = follow(with_input(record));
     if (usual != nullptr) histories.baseline = follow(with_input(*usual)).baseline;
     return cause_of(Symptom::wrong_value, std::move(histories));
@@ -302,6 +306,25 @@ Explanation RecordFollower::explain_wrong(const OutputRecord& record,
   return {fmt::format(
       "the cause is not known, because the writes to {} cannot be traced to their inputs",
       program_.output(record.topic).in_words())};
+}
+
+std::optional<Explanation> RecordFollower::explain_by_follow_up(
+    const FollowedRecord& followed) const {
+  const IoChannel& output = program_.output(followed.record.topic);
+  if (output.kind != IoChannel::Kind::server) return std::nullopt;
+  if (!with_follow_ups_) with_follow_ups_.emplace(attribution_).add_follow_ups(baseline_, run_);
+
+  ++histories_made_;
+  Histories histories{followed, history_of(run_, followed, output, *with_follow_ups_),
+                      history_of(baseline_, followed, output, *with_follow_ups_)};
+  // The causes of a process that has gone on would say that the record was never written.
+  if (first_step(histories.run, Action::ended) == nullptr || !run_.outages.empty())
+    return std::nullopt;
+  if (effects_in(histories.run).second >= effects_in(histories.baseline).first) return std::nullopt;
+  histories.narrow_to_missing_write();
+  const std::string& statement = last_step(histories.baseline, Action::written)->statement;
+  histories.missing_write = statement.substr(statement.find(' ') + 1);  // Without its server.
+  return cause_of_loss(std::move(histories));
 }
 
 std::optional<Explanation> RecordFollower::explain_by_gap(const OutputRecord& total) const {

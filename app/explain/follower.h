@@ -42,6 +42,8 @@ class RecordFollower {
   Explanation cause_of_duplicate(Histories histories) const;
   /// Explains a wrong running total in a topic by the first input that it lacks.
   std::optional<Explanation> explain_by_gap(const checkers::OutputRecord& total) const;
+  /// Explains a wrong value by a later write to its row, which the end of a process has prevented.
+  std::optional<Explanation> explain_by_follow_up(const FollowedRecord& followed) const;
   /// Sets `is_any_traceable` if the baseline shows the write of one of the inputs.
   std::optional<Explanation> explain_by_inputs(const checkers::OutputRecord& record,
                                                const std::set<std::size_t>& inputs,
@@ -52,6 +54,7 @@ class RecordFollower {
   const Program& program_;
   const bool is_only_fault_;
   const Attribution attribution_;
+  mutable std::optional<Attribution> with_follow_ups_;
   mutable std::size_t histories_made_ = 0;
 };
 

@@ -63,12 +63,23 @@ bool is_hopeless(std::span<const TracedApp> applications) {
   });
 }
 
-Scenario with_refusal(const Scenario& fault_free, const RefusableWrite& write) {
-  const RequestKind* request = kind_with_probe(write.probe);
+Scenario with_server_fault(const Scenario& fault_free, const ServerFault& wanted) {
+  const RequestKind* request = kind_with_probe(wanted.probe);
   ENSURE(request != nullptr);
-  const FaultSpec fault = FaultMaker(Moment{request, false}).fault(FaultKind::refuse_record, actor);
-  return scenario_of(run_at(FaultCategory::refusal, {fault}, {Duration{}, write.after_s * 1s}),
-                     fault_free);
+  const FaultMaker make(Moment{request, false});
+  const auto with = [&](FaultCategory category, const FaultSpec& fault) {
+    return scenario_of(run_at(category, {fault}, {wanted.armed_us * 1us, wanted.reached_us * 1us}),
+                       fault_free);
+  };
+
+  if (wanted.kind == ServerFault::Kind::refusal)
+    return with(FaultCategory::refusal, make.fault(FaultKind::refuse_record, actor));
+  if (!wanted.server.empty())
+    return with(FaultCategory::server_down, make.away(wanted.server, outage_time));
+  // The other brokers can still take dead letters.
+  FaultSpec cut = make.lasting(FaultKind::partition, subject, outage_time);
+  cut.peer = "all programs";
+  return with(FaultCategory::outage, cut);
 }
 
 Result<Observation> watch_run(Scenario scenario, const ServerData& servers, Duration limit) {
@@ -157,7 +168,7 @@ Result<> DraftRunner::set_up_servers(const Scenario& scenario) {
 }
 
 Result<Observation> DraftRunner::watch(const Draft& draft, std::int64_t records,
-                                       const std::string& what, const RefusableWrite& refused) {
+                                       const std::string& what, const ServerFault& fault) {
   hooks_.on_run(fmt::format("run {} of the program, {}", ++runs_, what));
   Result<Scenario> scenario = hooks_.scenario_of(draft);
   if (!scenario) return scenario.error();
@@ -168,7 +179,7 @@ Result<Observation> DraftRunner::watch(const Draft& draft, std::int64_t records,
   }
   mask_secrets_of(*scenario);
   TRY(set_up_servers(*scenario));
-  if (!refused.probe.empty()) scenario = with_refusal(*scenario, refused);
+  if (fault.kind != ServerFault::Kind::none) scenario = with_server_fault(*scenario, fault);
 
   // The run ends itself at the limit, and keeps what it has seen. That needs some more time.
   const auto work = [&]() -> Result<std::string> {

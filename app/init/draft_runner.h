@@ -27,10 +27,9 @@ class DraftRunner {
   explicit DraftRunner(DraftHooks hooks) : hooks_(std::move(hooks)) {}
 
   /// Makes one run with so many records for each input, and checks nothing. It ends early once the
-  /// program has shown that it cannot work. `what` describes it in the progress. With
-  /// `refused`, the server refuses that write for one record.
+  /// program has shown that it cannot work. `what` describes it in the progress.
   Result<Observation> watch(const Draft& draft, std::int64_t records, const std::string& what,
-                            const RefusableWrite& refused);
+                            const ServerFault& fault);
 
   /// Makes the baselines of `app`, and succeeds if they give or allow a verdict. Returns: what the
   /// last one has shown, or nothing if they fail the test already.

@@ -31,7 +31,7 @@ Result<Observation> FailureExperiments::run(const Experiment& experiment,
   };
   Observation seen = TRY(or_nothing_seen(
       runs_.run(watched_records, fmt::format("{} in {}", experiment.what, experiment.channel),
-                change, experiment.refused)));
+                change, experiment.fault)));
   known_.try_emplace(key, seen);
   return seen;
 }
@@ -69,9 +69,13 @@ Result<bool> FailureExperiments::leads_nowhere(const std::string& topic,
 Result<std::vector<DraftLine>> FailureExperiments::dead_letters(const InputAttempt& attempt) {
   std::vector<Experiment> experiments;
   if (attempt.takes_damage()) experiments = with_damage(attempt.input.channel, attempt.sample);
-  if (!attempt.seen.refusable.probe.empty())
-    experiments.push_back({"with a server that refuses one record", attempt.input.channel,
-                           attempt.sample.input_template, attempt.seen.refusable});
+  for (const ServerFault& fault : attempt.seen.possible_faults) {
+    const std::string server = fault.server.empty() ? "a broker" : fault.server;
+    experiments.push_back({fault.kind == ServerFault::Kind::refusal
+                               ? "with a server that refuses one record"
+                               : "with an outage of " + server,
+                           attempt.input.channel, attempt.sample.input_template, fault});
+  }
 
   std::vector<DraftLine> lines;
   for (const Experiment& experiment : experiments) {

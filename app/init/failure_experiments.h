@@ -1,5 +1,6 @@
 // Makes a program fail on purpose, to see where it puts the records that it cannot process. It gets
-// damaged input, and then a server refuses one good record. output_roles.h reads the results.
+// damaged input, then a server refuses one good record, and then each server is down for a while.
+// output_roles.h reads the results.
 #pragma once
 
 #include "app/init/evidence.h"
@@ -26,10 +27,10 @@ class FailureExperiments {
 
  private:
   struct Experiment {
-    const char* what;
+    std::string what;
     std::string channel;
     std::string input_template;
-    RefusableWrite refused{};
+    ServerFault fault{};
   };
 
   static std::vector<Experiment> with_damage(const std::string& channel, const Sample& sample);

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <ranges>
 #include "app/explain/code_leads.h"
+#include "app/plan/occurrences.h"
 #include "app/records/text.h"
 #include "base/text.h"
 
@@ -48,12 +49,39 @@ InputsByOutput add_calls(const AppTrace& trace, Observation& seen) {
   return sent;
 }
 
-void add_refusable_write(const WireTrace& wire, Time began, Observation& seen) {
+void add_refusal(const WireTrace& wire, Time began, std::vector<ServerFault>& faults) {
   for (const ServerCall& call : wire.calls) {
-    if (!call.is_write() || call.inputs.empty() || !seen.refusable.probe.empty()) continue;
+    if (!call.is_write() || call.inputs.empty()) continue;
     const RequestErrors* errors = errors_of(*call.server_kind, *call.kind);
-    if (errors != nullptr && !errors->of_one_record.empty())
-      seen.refusable = {std::string(call.kind->before.name), (call.sent - began) / 1s + 1};
+    if (errors == nullptr || errors->of_one_record.empty()) continue;
+    return faults.push_back({ServerFault::Kind::refusal, std::string(call.kind->before.name),
+                             call.server, 0, (call.sent - began + 1s) / 1us});
+  }
+}
+
+/// An outage begins at a request that follows a record, because a program may not start without
+/// its servers.
+void add_first_outages(const WireTrace& wire, const RunTrace& run, Time first_input,
+                       std::vector<ServerFault>& faults) {
+  std::map<std::string, std::pair<std::string_view, const Reached*>> first_of_server;
+  for (const auto& [moment, times] : wire.moments) {
+    const auto& [probe, server] = moment;
+    const RequestKind* kind = kind_with_probe(probe);
+    if (kind == nullptr || probe != kind->before.name || is_of_file(*kind) ||
+        kind == &request_kinds::ack || (!wire.commits.empty() && kind == wire.commits.front().kind))
+      continue;
+    const bool is_work =
+        kind->purpose == Purpose::write || (kind->purpose == Purpose::lookup && !server.empty());
+    const auto next = std::ranges::lower_bound(times, first_input, {}, &Reached::at);
+    if (!is_work || next == times.end()) continue;
+    auto& first = first_of_server[server];
+    if (first.second == nullptr || next->at < first.second->at) first = {probe, &*next};
+  }
+
+  for (const auto& [server, first] : first_of_server) {
+    const InjectionTime time = time_for(*first.second, run);
+    faults.push_back({ServerFault::Kind::outage, std::string(first.first), server,
+                      std::max(time.armed, Duration{}) / 1us, (time.reached + 1s) / 1us});
   }
 }
 
@@ -152,7 +180,11 @@ Observation observe(std::span<const TracedApp> applications) {
         trace.starts.size() == 1)
       seen.skips_partitions = true;
     add_states(trace, add_calls(trace, seen), seen);
-    add_refusable_write(trace, trace.began, seen);
+    add_refusal(trace, trace.began, seen.possible_faults);
+    if (!trace.input.empty())
+      add_first_outages(trace, trace,
+                        trace.client.first_delivery.value_or(trace.input.front().written),
+                        seen.possible_faults);
     add_retry_outputs(trace, trace.identity.input_ids(), seen);
     add_logged_errors(trace, trace.identity.input_ids(), seen);
     add_last_words(is_alone ? "The program" : name, trace, seen);
@@ -174,16 +206,16 @@ Observation observe(std::span<const TracedApp> applications) {
 }
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ObservedResponse, request, status, body)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RefusableWrite, probe, after_s)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerFault, kind, probe, server, armed_us, reached_us)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Observation, read_back, last_read_back, used_databases,
-                                   refusable, retry_outputs, errors, error_about_input, id_counts,
-                                   examples, inputs, outputs, other_outputs, missing_topics,
-                                   missing_steps, script_keys, origins, readers, libraries,
-                                   opened_files, missing_addresses, used_servers, default_responses,
-                                   server_error, responses, reactions, prints_ids, keeps_one_input,
-                                   skips_partitions, states, record_counts, stored_outputs,
-                                   overwritten_outputs, has_checked, is_out_of_time, crash,
-                                   last_words)
+                                   possible_faults, retry_outputs, errors, error_about_input,
+                                   id_counts, examples, inputs, outputs, other_outputs,
+                                   missing_topics, missing_steps, script_keys, origins, readers,
+                                   libraries, opened_files, missing_addresses, used_servers,
+                                   default_responses, server_error, responses, reactions,
+                                   prints_ids, keeps_one_input, skips_partitions, states,
+                                   record_counts, stored_outputs, overwritten_outputs, has_checked,
+                                   is_out_of_time, crash, last_words)
 
 std::string encode(const Observation& seen) {
   return nlohmann::json(seen).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);

@@ -22,10 +22,16 @@ struct ObservedResponse {
   bool is_refusal() const { return status != 0 && !is_success(); }
 };
 
-/// The first write of an input that a server can be made to refuse.
-struct RefusableWrite {
-  std::string probe;         // Empty if there is none.
-  std::int64_t after_s = 0;  // From the start of the workload, rounded up.
+/// A fault that makes the program fail with a good record.
+struct ServerFault {
+  enum class Kind : std::uint8_t { none, refusal, outage };
+
+  Kind kind = Kind::none;
+  std::string probe{};
+  std::string server{};  // Its node. Empty for the brokers.
+  // Both count from the start of the workload. See InjectionTime.
+  std::int64_t armed_us = 0;
+  std::int64_t reached_us = 0;
 };
 
 struct Observation : ChannelUse {
@@ -42,7 +48,8 @@ struct Observation : ChannelUse {
   std::set<std::string> default_responses;  // See Interference.
   std::string server_error;
   std::set<std::string> used_databases;  // They have got SQL, or a command for documents.
-  RefusableWrite refusable;
+  /// One refusal of a record, and an outage of each server that the work on a record needs.
+  std::vector<ServerFault> possible_faults;
   /// The outputs after a write to which the same process has received that input again.
   std::set<std::string> retry_outputs;
   std::map<std::string, std::string> errors;  // The text for each form of ErrorLine.

@@ -59,6 +59,14 @@ std::string doubt_about(const std::set<std::string>& outputs, const ComparedRuns
   return {};
 }
 
+Observation without_effects_of_outage(Observation seen) {
+  seen.missing_addresses.clear();
+  seen.crash.clear();
+  seen.skips_partitions = false;
+  seen.other_outputs.clear();
+  return seen;
+}
+
 std::set<std::string> outputs_of_failure(const Observation& failed, const Observation& good) {
   std::set<std::string> found = failed.outputs;
   found.insert(failed.other_outputs.begin(), failed.other_outputs.end());

@@ -36,6 +36,10 @@ bool take_anything(const std::set<std::string>& outputs, const DamagedRuns& dama
 /// empty text. Requires: there is an output.
 std::string doubt_about(const std::set<std::string>& outputs, const ComparedRuns& runs);
 
+/// In an outage a program misses servers that the test has, and may send alerts, which are no dead
+/// letters. Returns the observation without those.
+Observation without_effects_of_outage(Observation seen);
+
 /// Returns the outputs that only the records of `failed` have reached, without those for retries.
 std::set<std::string> outputs_of_failure(const Observation& failed, const Observation& good);
 

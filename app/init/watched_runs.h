@@ -18,7 +18,7 @@ class WatchedRuns {
   /// Errors: those of DraftRunner.
   Result<Observation> run(std::int64_t records, const std::string& what,
                           const std::function<void(Draft&)>& change = {},
-                          const RefusableWrite& refused = {});
+                          const ServerFault& fault = {});
   /// Makes a run in which the harness also reads these outputs.
   Result<Observation> read(const std::set<std::string>& outputs, std::int64_t records);
   bool has_runs_left() const { return runner_.runs() < last_run_; }

@@ -242,7 +242,10 @@ class ComposeDrafter {
     }
     if (!brokers_.empty())
       origin += fmt::format(" Faultline's brokers replace {}.", fmt::join(brokers_, ", "));
-    if (brokers_.size() > 1) origin += " They form one cluster, with our own settings.";
+    if (brokers_.size() > 1)
+      origin +=
+          " The test has one cluster for all of them, with our own settings. If they are separate "
+          "clusters, their topics and groups of the same name become one.";
     notes.insert(notes.begin(), origin);
 
     std::vector<std::string> keys;

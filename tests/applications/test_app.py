@@ -488,6 +488,8 @@ class Production(AppCase):
                 (self.folder / "trace.txt").read_text(),
             )
             self.assertEqual(int(highest[1]) > 11, offered)
+            ranges = re.findall(r"Versions (\d+)\.\.(\d+)", highest.string)
+            self.assertEqual([one for one in ranges if int(one[0]) > int(one[1])], [])
 
 
 @pytest.mark.nightly(every=3)

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from applications.case import NO_FAILURE, PYTHON, InProject
-from applications.test_systems import CHECK, READS, SERVICES
+from applications.test_systems import CHECK, CLIENTS, READS, SERVICES
 
 REDIS = "redis-cli -h redis"
 ONE_RUN = ("--faults", "kill", "--runs", 1, "--settle", "1m")
@@ -80,6 +80,10 @@ class Slow(WithThirdService):
         self.write("check.py", "assert 1 + 1 == 3, 'the sum is wrong'")
         result = self.with_mail(1, "exec sleep 9999", f'check.sum = "sh:{PYTHON} check.py"')
         self.assertIn("the sum is wrong", result["failure"]["impact"])
+
+    def test_a_baseline_ends_although_the_brokers_have_no_topic(self):
+        self.write("faultline.toml", SERVICES + CLIENTS + 'check.a = "redis:SDIFF sold reserved"')
+        self.app(NO_FAILURE, *ONE_RUN, "--with", "redis,kafka")
 
     def test_a_consumer_of_an_empty_or_a_missing_topic(self):
         self.write("reader.py", READER)

@@ -85,10 +85,36 @@ class Slow(WithInit):
         self.write("README.md", "POST /v1/orders is gone, POST /v2/calls fails. POST /v2/orders")
         self.assertEqual(self.watch(0, "api")[1]["reads"], ["http://localhost:8080/v2/orders"])
 
-    def test_runs_show_the_retries_and_where_a_refused_record_goes(self):
+    def test_runs_show_the_retries_and_where_a_refusal_and_an_outage_lead(self):
         command = PYTHON, SORTER, "retries", "calls"
         _, test = self.init(0, "--sample", '{"bill": "a"}', "--", *command)
-        self.assertEqual((test["reads"], test["dead_letter"]), (["orders"], ["cellar", "attic"]))
+        self.assertEqual(test["reads"], ["orders"])
+        self.assertEqual(test["dead_letter"], ["cellar", "attic", "shed"])
+
+    def test_a_send_that_times_out_leads_to_dead_letters(self):
+        self.write(
+            "worker.py",
+            """
+            from confluent_kafka import Consumer, Producer
+            brokers = {"bootstrap.servers": "localhost:9092"}
+            producer, consumer = Producer(brokers), Consumer(brokers | {"group.id": "g"})
+            consumer.subscribe(["orders"])
+            def sent(error, record):
+                if error:
+                    producer.produce("shed", record.value())
+            while True:
+                if (record := consumer.poll(1)) and not record.error():
+                    producer.produce("bills", record.value(), on_delivery=sent)
+                producer.poll(0)
+            """,
+        )
+        self.assertEqual(self.init(0, "--", PYTHON, "worker.py")[1]["dead_letter"], ["shed"])
+
+    def test_the_sql_of_mariadb_may_create_accounts(self):
+        self.write("a.sql", "CREATE USER a;\nGRANT ALL\nON *.* TO a;\nFLUSH PRIVILEGES;\n")
+        self.write("b.sql", "insert into nowhere values (1);\nselect 1;\n")
+        options = "--with", "mariadb", "--setup", "a.sql", "--setup", "b.sql"
+        self.assertRegex(self.init(6, *options, "--", "true")[0], "b.sql' exited.*\n.*nowhere")
 
     def test_the_dead_letters_of_a_guessed_record_are_no_result(self):
         self.assertIn("'cellar'. Is that a result", self.init(6, "--", PYTHON, SORTER, "logs")[0])

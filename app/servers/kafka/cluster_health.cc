@@ -67,7 +67,9 @@ bool ClusterHealth::has_all_replicas() const {
     if (has_program_brokers(run_.scenario) || !is_broker(name)) return true;
 
     const Broker* broker = running_server(name);
-    if (broker == nullptr || broker->image().topics().empty()) return false;
+    if (broker == nullptr) return false;
+    // A broker that has just started may not know the test's topics yet.
+    if (broker->image().topics().empty()) return spec_of(run_.scenario).topics.empty();
     return std::ranges::all_of(broker->image().topics(), [&](const auto& topic) {
       return std::ranges::all_of(topic.second.partitions, is_whole);
     });

@@ -28,9 +28,10 @@ Slice with_versions_of_kafka_3(const Slice& frame, const protocol::RequestHeader
 
   auto& response = message_as<protocol::ApiVersionsResponse>(*message);
   const auto index_of = [](const auto& one) { return static_cast<std::size_t>(one.api_key); };
-  // KIP-848 is switched off by default in that release.
+  // KIP-848 is switched off by default in that release. Clients refuse an empty range of versions.
   std::erase_if(response.api_keys, [&](const auto& one) {
     return index_of(one) >= highest_versions.size() ||
+           one.min_version > highest_versions[index_of(one)] ||
            one.api_key == protocol::ApiKey::consumer_group_heartbeat;
   });
   for (auto& one : response.api_keys)

@@ -272,7 +272,7 @@ ServerLog::Hint WireLog::hint(const Program& program, const AppTrace& trace) con
 }
 
 void WireLog::add_use(const AppTrace&, ChannelUse& use) const {
-  use.missing_topics = missing_topics;
+  use.missing_topics.insert(missing_topics.begin(), missing_topics.end());
   for (const auto& [reader, position] : positions) use.inputs.insert(topic_in(reader.second));
 
   const auto has_id = [](const checkers::OutputRecord& record) { return !record.inputs.empty(); };

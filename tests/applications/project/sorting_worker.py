@@ -3,6 +3,7 @@ arguments switch its habits on."""
 
 import json
 import sys
+import urllib.error
 import urllib.request
 
 from confluent_kafka import Consumer, Producer
@@ -31,8 +32,11 @@ while True:
         continue
     try:
         bill(record.value())
-    except OSError:
+    except urllib.error.HTTPError:
         producer.produce("attic", record.value())
+    except OSError:
+        producer.produce("shed", record.value())
+        producer.produce("pager", "the server is down")
     except (KeyError, ValueError) as error:
         if "logs" in HABITS:
             print("ERROR: cannot bill this")

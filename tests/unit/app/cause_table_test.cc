@@ -173,6 +173,7 @@ constexpr RowTest row_tests[] = {
     {"request-failed", "refused+request", "refused"},
     {"left-group", "left left", "left ~left"},
     {"library-no-offsets", "violated+of_input", "refused"},
+    {"commit-retried", "evicted evicted evicted", "evicted evicted evicted+reassigned"},
     {"last-abort", "aborted", "staged"},
     {"fatal-error", "refused", "failed"},
     {"new-partition", "unread", "started"},

@@ -34,6 +34,9 @@ class TraceOf {
       wire_->resets.push_back({start(), "in-0", 6, &exchange(ApiKey::list_offsets)});
     if (word == "insert") call("insert into invoices values ('id0000')");
     if (word == "note") call("insert into seen values ('id0000')");
+    if (word == "keyed") call("insert into invoices values ('id0000', 'key-00017')");
+    if (word == "update") call("update invoices set paid where k = 'key-00017'").inputs.clear();
+    if (word == "stray") call("update invoices set paid where k = 'key-00099'").inputs.clear();
     if (word == "untraced") call("insert into invoices values ($1)").inputs.clear();
     if (word == "refused") {
       ServerCall& refused = call("insert into invoices values ('id0000')");
@@ -161,6 +164,22 @@ TEST_CASE("attribution: writes without ids belong to the inputs that have their 
   // Two inputs have this word, and only one write.
   CHECK_FALSE(
       (attribution.is_for(baseline.calls[2], 2) || attribution.is_for(baseline.calls[2], 3)));
+}
+
+TEST_CASE("cause: a wrong value lacks the write that finds its row by a generated key") {
+  const TraceOf usual("fetch keyed commit update");
+  Expectation expectation = expectation_of(program_with(), usual.trace);
+  expectation.program.writes = {IoChannel(invoice.topic)};
+  expectation.baseline = &usual.trace;
+  const auto cause_after = [&](std::string_view run) {
+    return RecordFollower(TraceOf(run).trace, expectation, true).explain_wrong(invoice);
+  };
+
+  const Explanation cause = cause_after("fetch keyed commit kill");
+  CHECK(mistake_in(cause) == Mistake::early_ack);
+  CHECK_THAT(cause.text, Catch::Matchers::ContainsSubstring("before its 'update invoices"));
+  CHECK(cause_after("fetch keyed commit update kill").fix == nullptr);
+  CHECK(cause_after("fetch keyed commit stray kill").fix == nullptr);
 }
 
 TEST_CASE("cause: one broken connection is no outage of its server") {

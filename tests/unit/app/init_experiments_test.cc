@@ -39,6 +39,14 @@ TEST_CASE("init: results, retries and counters have no dead letters") {
   CHECK(outputs_of_failure(failed, good) == std::set<std::string>{"attic"});
 }
 
+TEST_CASE("init: an alert about an outage is no dead letter") {
+  Observation failed;
+  failed.outputs = {"attic"};
+  failed.other_outputs = {"pager"};
+  CHECK(outputs_of_failure(without_effects_of_outage(failed), {}) ==
+        std::set<std::string>{"attic"});
+}
+
 TEST_CASE("init: one member is varied at a time, in the form of its value") {
   const Sample sample =
       samples_in("", R"({"shop_id":7,"n":1,"a":{"ref":"R-12"},"on":"2020-01-01"})").at(0);

@@ -204,6 +204,26 @@ TEST_CASE("baseline: a quiet service may warn, or miss an address that no messag
   CHECK(system.defects().size() == 1);
 }
 
+TEST_CASE("baseline: a consumer must not die inside a process that stays up") {
+  TwoServices system;
+  system.shop.counter.set_time(Time(5s));
+  for (std::size_t input = 0; input < input_count; ++input)
+    system.shop.counter.add({CountedRequest::Kind::message, "post"}, "");
+  CHECK(system.defects().empty());
+  system.mail.trace.error_lines.push_back({"KeyError", "", false});
+  CHECK(system.defects() == std::vector<Defect>{{Defect::Kind::disconnected, 1}});
+  system.mail.counter.add_received("post", "post", 1);
+  CHECK(system.defects() == std::vector<Defect>{{Defect::Kind::stopped_consumer, 1}});
+
+  SECTION("it still asks") {
+    system.mail.trace.add_moment(request_kinds::delivery.before, "db", {Time(6s)});
+  }
+  SECTION("another service has read the rest") {
+    system.shop.counter.add_received("post", "post", input_count - 1);
+  }
+  CHECK(system.defects().empty());
+}
+
 TEST_CASE("traffic: neither a path nor the value in a key is shown") {
   TwoServices system;
   const std::unique_ptr<WireProtocol> wire = kind_speaking("redis")->make_wire(false);
