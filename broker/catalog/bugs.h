@@ -206,7 +206,12 @@ inline constexpr Bug inventory_not_read{
     "inventory-not-read", "a broker erases only the logs whose deletion it has seen while it ran",
     "its inventory shows which logs were deleted while it was down"};
 
-inline constexpr std::array of_broker_operations{&unknown_log_erased, &taken_name_erased,
-                                                 &inventory_not_read};
+inline constexpr Bug majority_founds{
+    "majority-founds",
+    "empty containers found a cluster as soon as they are a majority of the voters",
+    "they found one only if all voters are new"};
+
+inline constexpr std::array of_broker_operations{&majority_founds, &unknown_log_erased,
+                                                 &taken_name_erased, &inventory_not_read};
 
 }  // namespace faultline::bugs

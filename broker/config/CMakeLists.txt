@@ -1,1 +1,1 @@
-faultline_component(config DEPS metadata base)
+faultline_component(config SUBFOLDERS . startup COLD startup/*.cc DEPS metadata base)

@@ -4,9 +4,10 @@
 #include <array>
 #include <optional>
 
-#include "base/properties.h"
 #include "broker/config/kafka_keys.h"
 #include "broker/config/listeners.h"
+#include "broker/config/retired_keys.h"
+#include "broker/config/startup/read_settings.h"
 #include "broker/config/value_text.h"
 
 namespace faultline {
@@ -438,6 +439,12 @@ std::optional<bool> broker_key_has_effect(std::string_view name) {
 }
 
 Result<> BrokerConfig::validate() const {
+  const Result<> checked = check_values();
+  if (checked) return {};
+  return startup::without_provided_value(*this, checked.error());
+}
+
+Result<> BrokerConfig::check_values() const {
   if (has_broker_role()) TRY(client_listeners(*this));
   TRY(bootstrap_servers());
   TRY(metrics_endpoint());
@@ -535,7 +542,7 @@ Result<> set_broker_config(BrokerConfig& config, std::string_view key, std::stri
   if (broker_table.find(key) != nullptr) return broker_table.set(config, key, value);
 
   const std::vector<std::string_view> foreign = other_kafka_keys();
-  if (std::ranges::find(foreign, key) != foreign.end()) {
+  if (std::ranges::find(foreign, key) != foreign.end() || !meaning_of_retired_key(key).empty()) {
     return Error(Errc::invalid_argument,
                  std::string(key) + " is a setting of Kafka that has no effect here");
   }
@@ -554,6 +561,21 @@ Result<> set_property(BrokerConfig& config, std::string_view key, std::string_vi
       value == "org.apache.kafka.common.replica.RackAwareReplicaSelector")
     return {};
 
+  // The authorizers of ZooKeeper's era decide as the standard one does.
+  if (key == "authorizer.class.name" && (value == "kafka.security.authorizer.AclAuthorizer" ||
+                                         value == "kafka.security.auth.SimpleAclAuthorizer"))
+    value = standard_authorizer;
+  if (key == "zookeeper.connect" && !value.empty()) {
+    return Error(
+        Errc::invalid_argument,
+        "zookeeper.connect: only --container uses ZooKeeper, and without it each broker would be a "
+        "cluster of its own. Remove the key, and set controller.quorum.voters for several nodes");
+  }
+  if (const std::string_view meaning = meaning_of_retired_key(key); !meaning.empty()) {
+    config.warnings.push_back(std::string(key) + " has no effect here: " + std::string(meaning));
+    return {};
+  }
+
   const std::string_view name = usual_key(key);
   const std::optional<bool> effect = broker_key_has_effect(name);
   const bool is_foreign = !effect.has_value() &&
@@ -564,18 +586,8 @@ Result<> set_property(BrokerConfig& config, std::string_view key, std::string_vi
 }
 
 Result<> read_properties(BrokerConfig& config, std::string_view file_name, std::string_view text) {
-  // If several keys name the same setting, the key with the finest unit wins, regardless of its
-  // position in the file.
-  for (const std::int64_t scale :
-       {std::int64_t{3'600'000}, std::int64_t{60'000}, std::int64_t{1}}) {
-    TRY(parse_properties(
-        file_name, text, [&](std::string_view key, std::string_view value) -> Result<> {
-          const auto* alias = std::ranges::find(topic_defaults, key, &TopicDefaultKey::broker_key);
-          const std::int64_t of_key = alias == std::end(topic_defaults) ? 1 : alias->scale;
-          return of_key == scale ? set_property(config, key, value) : Result<>();
-        }));
-  }
-  return {};
+  startup::SettingList settings = TRY(startup::settings_in_file(file_name, text));
+  return startup::apply_settings(config, settings.all());
 }
 
 }  // namespace faultline

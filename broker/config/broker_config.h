@@ -40,6 +40,16 @@ struct OwnFeatures {
   bool defers_after_refusal = true;
 };
 
+/// A topic of KAFKA_CREATE_TOPICS. A count of -1 and an empty policy select the broker's default.
+struct FirstTopic {
+  std::string name;
+  std::int32_t partitions = -1;
+  std::int16_t replicas = -1;
+  std::string cleanup_policy = {};
+
+  bool operator==(const FirstTopic&) const = default;
+};
+
 struct BrokerConfig {
   std::int32_t node_id = 1;
   std::string process_roles = "broker,controller";
@@ -50,6 +60,13 @@ struct BrokerConfig {
   std::string controller_listeners;
   /// A list of ID@HOST:PORT. An empty list means a single-node cluster.
   std::string controller_quorum_bootstrap_servers;
+  /// The switch --container, which has no configuration key: a new node may found a cluster with
+  /// the other voters, and may run without a key (broker/server/run_container.h).
+  bool in_container = false;
+  /// HOST:PORT,...[/CHROOT]. The brokers of containers find each other there.
+  std::string zookeeper_connect;
+  /// Set by broker.id=-1. The id is then that of the data directory, or one from ZooKeeper.
+  bool generates_node_id = false;
   std::string listeners = "localhost:9092";  // [NAME://]HOST:PORT,...
   /// The addresses that clients connect to. They default to the listeners' addresses.
   std::string advertised_listeners;
@@ -166,6 +183,13 @@ struct BrokerConfig {
   /// key.
   std::string host_name = "localhost";
   std::set<std::string> keys_without_effect;  // set_property() collects these keys.
+  std::vector<std::string> warnings;          // The program prints these remarks on the settings.
+  /// The keys whose values came from config.providers. Errors and clients do not get those values.
+  std::set<std::string, std::less<>> provided_keys;
+  std::vector<FirstTopic>
+      first_topics;  // The broker creates them at each start if they are absent.
+  /// The passwords of the SCRAM users that a new cluster begins with, by name.
+  std::map<std::string, std::string> first_passwords;
   // These settings have no effect. They are only checked and stored, because Kafka's administrators
   // change them on running brokers.
   std::int32_t background_threads = 10;
@@ -177,6 +201,8 @@ struct BrokerConfig {
 
   /// Checks values against each other. Errors: invalid_argument.
   Result<> validate() const;
+  /// Like validate(), but the error may quote a value of `provided_keys`.
+  Result<> check_values() const;
   bool has_broker_role() const { return process_roles != "controller"; }
   bool has_controller_role() const { return process_roles != "broker"; }
   /// Returns the maximum size of one coordinator write for a group or a transaction:
@@ -218,7 +244,7 @@ Result<> set_broker_config(BrokerConfig& config, std::string_view key, std::stri
 Result<> set_property(BrokerConfig& config, std::string_view key, std::string_view value);
 
 /// Reads a properties file: "key=value" lines, '#' and '!' comments. Errors: invalid_argument,
-/// starting with "FILE:LINE: ".
+/// with a line for each wrong key that starts with "FILE:LINE: ".
 Result<> read_properties(BrokerConfig& config, std::string_view file_name, std::string_view text);
 
 }  // namespace faultline

@@ -2,6 +2,8 @@
 
 #include <string>
 
+#include "broker/config/broker_config.h"
+#include "broker/config/retired_keys.h"
 #include "broker/config/value_text.h"
 
 namespace faultline {
@@ -192,11 +194,18 @@ bool is_in_list(std::string_view list, std::string_view key) {
   return false;
 }
 
+Error missing_protection(std::string_view key) {
+  return {
+      Errc::invalid_argument,
+      std::string(key) + ": this broker has no such protection; remove the key to run without it"};
+}
+
 }  // namespace
 
 std::vector<std::string_view> other_kafka_keys() { return list_items(kafka_key_list); }
 
 bool is_static_kafka_key(std::string_view key) {
+  if (key == "inter.broker.protocol.version") return true;  // DescribeConfigs reports it.
   return is_in_list(kafka_key_list, key) && !is_in_list(dynamic_key_list, key);
 }
 
@@ -211,11 +220,28 @@ std::string_view usual_key(std::string_view key) {
   return key;
 }
 
+bool is_known_key(std::string_view key) {
+  return broker_key_has_effect(usual_key(key)).has_value() || find_security_key(key) != nullptr ||
+         is_in_list(kafka_key_list, without_listener_prefix(key)) ||
+         !meaning_of_retired_key(key).empty();
+}
+
+Result<> refuse_security_plugin(std::string_view key, std::string_view value) {
+  if (value.empty() || value.starts_with("org.apache.kafka.common.security.")) return {};
+  for (const char* plugin : {"principal.builder.class", "sasl.server.callback.handler.class",
+                             "sasl.oauthbearer.jwt.validator.class", "ssl.engine.factory.class",
+                             "security.providers", "client.quota.callback.class"}) {
+    if (key.ends_with(plugin)) return missing_protection(key);
+  }
+  return {};
+}
+
 Result<> refuse_protection(std::string_view key, std::string_view value) {
-  if (!key.ends_with(".policy.class.name") || value.empty()) return {};
-  return Error(
-      Errc::invalid_argument,
-      std::string(key) + ": this broker has no such protection; remove the key to run without it");
+  if (key.ends_with(".policy.class.name") && !value.empty()) return missing_protection(key);
+  const bool protects_zookeeper =
+      key == "zookeeper.set.acl" || key == "zookeeper.ssl.client.enable";
+  if (protects_zookeeper && plain_value(value) == "true") return missing_protection(key);
+  return {};
 }
 
 }  // namespace faultline

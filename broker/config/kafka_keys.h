@@ -25,8 +25,15 @@ bool may_be_secret(std::string_view key);
 /// any other key unchanged.
 std::string_view usual_key(std::string_view key);
 
-/// Fails with `invalid_argument` if the setting configures a policy class, which this broker does
-/// not support. A broker must not start without the protection that the operator requested.
+/// Returns whether `key` is a setting of this broker, or of some release of Kafka.
+bool is_known_key(std::string_view key);
+
+/// Fails with `invalid_argument` if the setting names a Java class of the user's that decides who a
+/// client is or what it may do.
+Result<> refuse_security_plugin(std::string_view key, std::string_view value);
+
+/// Fails with `invalid_argument` if the setting configures a policy class, or TLS or ACLs for
+/// ZooKeeper. A broker must not start without the protection that the operator requested.
 Result<> refuse_protection(std::string_view key, std::string_view value);
 
 }  // namespace faultline

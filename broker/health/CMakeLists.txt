@@ -1,3 +1,3 @@
 faultline_component(health COLD
-  DEPS health_problems client replication raft
+  DEPS health_problems client config replication raft
   PRIVATE_LIBS fmt::fmt)

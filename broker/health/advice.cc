@@ -8,7 +8,9 @@
 #include <optional>
 #include <set>
 
+#include "broker/config/container_key.h"
 #include "broker/health/tls_stores.h"
+#include "quorum/raft/identity.h"
 
 namespace faultline::health {
 namespace {
@@ -80,11 +82,22 @@ TopicFacts facts_of(const Observation& seen, const std::string& name,
   return facts;
 }
 
+constexpr auto unprotected_kind = static_cast<std::int8_t>(raft::NodeProblem::Kind::unprotected);
+
+void add_unprotected(const client::QuorumDescription& quorum, std::vector<Advice>& all) {
+  const auto found = std::ranges::find_if(
+      quorum.differences, [](const auto& one) { return one.kind == unprotected_kind; });
+  if (found != quorum.differences.end())
+    all.push_back({"unprotected", found->what, std::string(how_to_mount_key), {}});
+}
+
 /// Adds one piece of advice for all nodes whose settings differ from the voters in the same way.
 void add_differences(const client::QuorumDescription& quorum, std::vector<Advice>& all) {
   std::map<std::string, std::vector<std::int32_t>> nodes_with;
-  for (const auto& difference : quorum.differences)
-    nodes_with[difference.what].push_back(difference.node_id);
+  for (const auto& difference : quorum.differences) {
+    if (difference.kind != unprotected_kind)
+      nodes_with[difference.what].push_back(difference.node_id);
+  }
   for (const auto& [what, nodes] : nodes_with) {
     all.push_back({"different_voters",
                    fmt::format("on node{} {}, {}", nodes.size() == 1 ? "" : "s",
@@ -135,6 +148,7 @@ std::vector<Advice> advise(const Observation& seen) {
                    "run three controllers, and make them voters with `faultline quorum add`",
                    {}});
   }
+  if (seen.quorum) add_unprotected(*seen.quorum, all);
   if (seen.quorum) add_differences(*seen.quorum, all);
   add_different_stores(seen, all);
   add_strays(seen, all);

@@ -148,6 +148,7 @@ std::string fix_for(const Observation& seen, raft::NodeProblem::Kind kind, std::
           "list the voters in controller.quorum.bootstrap.servers before node {} restarts", node);
     case raft::NodeProblem::Kind::unusable_settings:
       return fmt::format("correct that file before node {} restarts", node);
+    case raft::NodeProblem::Kind::unprotected:
     case raft::NodeProblem::Kind::different_voters: break;  // advise() reports these.
   }
   return "read the log of the quorum's leader";

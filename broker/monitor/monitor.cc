@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "broker/config/container_key.h"
 #include "runtime/companions.h"
 
 namespace faultline {
@@ -77,6 +78,10 @@ Result<> BrokerMonitor::publish_findings(Broker& broker) {
   for (;;) {
     std::vector<raft::NodeProblem> found = advertised_.findings(broker);
     std::ranges::move(next_start_.findings(broker), std::back_inserter(found));
+    if (config_.in_container && config_.cluster_key == well_known_key) {
+      found.push_back({raft::NodeProblem::Kind::unprotected, raft::NodeId(config_.node_id),
+                       std::string(unprotected_effect)});
+    }
     broker.quorum().publish_findings(std::move(found));
     TRY(sleep_until(after(env_.clock.now(), publish_interval)));
   }

@@ -59,12 +59,6 @@ void set_limits(LogCommons& logs, const BrokerConfig& config) {
   logs.read_files_max = static_cast<std::size_t>(config.spare_descriptors);
 }
 
-Uuid sample_id(RandomStream& ids) {
-  const std::uint64_t high = ids.next();
-  const std::uint64_t low = ids.next();
-  return Uuid::of(high, low);
-}
-
 /// Checks that the setting exists and can be changed while a broker runs. As in Kafka, unknown
 /// broker keys are accepted, because plugins have their own keys.
 Outcome<> check_config_key(metadata::ConfigScope scope, std::string_view key) {
@@ -299,6 +293,7 @@ Result<> Broker::join_quorum() {
   if (config_.has_controller_role()) {
     controller::ControllerConfig controller = controller_config();
     controller.first_users = read_first_users(env_, milliseconds(config_.disk_timeout_ms));
+    TRY(add_first_users(controller.first_users, config_.first_passwords, env_.secrets));
     service_ = std::make_unique<control::ControllerService>(env_, *quorum_, metadata_,
                                                             std::move(controller), authorizer());
   }

@@ -41,6 +41,36 @@ Result<std::map<std::string_view, std::string_view>> fields_of_user(std::string_
   return fields;
 }
 
+Result<metadata::ScramRecord> user_of(sasl::Mechanism mechanism,
+                                      std::map<std::string_view, std::string_view> fields,
+                                      Secrets& secrets) {
+  const std::int32_t iterations =
+      fields.contains("iterations") ? integer_value<std::int32_t>(fields["iterations"]).value_or(0)
+                                    : sasl::iterations_min;
+  std::array<std::uint8_t, sasl::nonce_bytes> random{};
+  secrets.fill(random);
+  const std::string salt = fields.contains("salt") ? sasl::from_base64(fields["salt"]).value_or("")
+                                                   : sasl::printable_nonce(random);
+
+  // Exactly one form must be given: a password, or a salted password with its salt.
+  if (fields["password"].empty() == (fields["saltedpassword"].empty() || !fields.contains("salt")))
+    return bad_user("expected either a password, or a salt and a salted password");
+  const std::string salted =
+      fields["password"].empty()
+          ? sasl::from_base64(fields["saltedpassword"]).value_or("")
+          : salt_password(mechanism, fields["password"], salt,
+                          std::clamp(iterations, sasl::iterations_min, sasl::iterations_max));
+
+  const Outcome<metadata::ScramRecord> record =
+      controller::record_of({.user = std::string(fields["name"]),
+                             .mechanism = static_cast<std::int8_t>(mechanism),
+                             .iterations = iterations,
+                             .salt = Blob(salt.begin(), salt.end()),
+                             .salted_password = Blob(salted.begin(), salted.end())});
+  if (!record) return bad_user(record.error().message);
+  return *record;
+}
+
 Result<std::vector<metadata::ScramRecord>> decode_users(const Slice& file) {
   std::vector<metadata::ScramRecord> users;
   for (const codec::CheckpointLine& line : TRY(codec::open_checkpoint(file))) {
@@ -61,32 +91,19 @@ Result<metadata::ScramRecord> parse_first_user(std::string_view text, Secrets& s
     return bad_user(
         "expected SCRAM-SHA-256=[name=NAME,password=PASSWORD], or the same with SCRAM-SHA-512");
 
-  auto fields = TRY(fields_of_user(text.substr(list_at + 2, text.size() - list_at - 3)));
-  const std::int32_t iterations =
-      fields.contains("iterations") ? integer_value<std::int32_t>(fields["iterations"]).value_or(0)
-                                    : sasl::iterations_min;
-  std::array<std::uint8_t, sasl::nonce_bytes> random{};
-  secrets.fill(random);
-  const std::string salt = fields.contains("salt") ? sasl::from_base64(fields["salt"]).value_or("")
-                                                   : sasl::printable_nonce(random);
+  return user_of(*mechanism,
+                 TRY(fields_of_user(text.substr(list_at + 2, text.size() - list_at - 3))), secrets);
+}
 
-  // Exactly one form must be given: a password, or a salted password with its salt.
-  if (fields["password"].empty() == (fields["saltedpassword"].empty() || !fields.contains("salt")))
-    return bad_user("expected either a password, or a salt and a salted password");
-  const std::string salted =
-      fields["password"].empty()
-          ? sasl::from_base64(fields["saltedpassword"]).value_or("")
-          : salt_password(*mechanism, fields["password"], salt,
-                          std::clamp(iterations, sasl::iterations_min, sasl::iterations_max));
-
-  const Outcome<metadata::ScramRecord> record =
-      controller::record_of({.user = std::string(fields["name"]),
-                             .mechanism = static_cast<std::int8_t>(*mechanism),
-                             .iterations = iterations,
-                             .salt = Blob(salt.begin(), salt.end()),
-                             .salted_password = Blob(salted.begin(), salted.end())});
-  if (!record) return bad_user(record.error().message);
-  return *record;
+Result<> add_first_users(std::vector<metadata::ScramRecord>& users,
+                         const std::map<std::string, std::string>& passwords, Secrets& secrets) {
+  for (const auto& [name, password] : passwords) {
+    for (const char* mechanism : {"SCRAM-SHA-256", "SCRAM-SHA-512"}) {
+      users.push_back(TRY(user_of(*sasl::mechanism_named(mechanism),
+                                  {{"name", name}, {"password", password}}, secrets)));
+    }
+  }
+  return {};
 }
 
 Result<> write_first_users(Disk& disk, const std::vector<metadata::ScramRecord>& users,

@@ -3,6 +3,8 @@
 // into the metadata; after that the file is unused.
 #pragma once
 
+#include <map>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -15,6 +17,11 @@ namespace faultline {
 /// may also give `iterations`, `salt` and `saltedpassword`, the last two in base64. Errors:
 /// invalid_argument.
 Result<metadata::ScramRecord> parse_first_user(std::string_view text, Secrets& secrets);
+
+/// Adds a credential of each SCRAM mechanism for each name in `passwords`. Errors:
+/// invalid_argument.
+Result<> add_first_users(std::vector<metadata::ScramRecord>& users,
+                         const std::map<std::string, std::string>& passwords, Secrets& secrets);
 
 /// Writes the users and makes them durable. Suspends. Errors: any disk error.
 Result<> write_first_users(Disk& disk, const std::vector<metadata::ScramRecord>& users,

@@ -12,10 +12,7 @@
 #include "runtime/erase.h"
 
 namespace faultline {
-namespace {
 
-/// Refuses to found a cluster over the logs of another, whose metadata are probably just not
-/// restored or mounted yet.
 Result<> check_has_no_logs(Disk& disk, Time deadline) {
   for (const DirectoryEntry& entry : TRY(disk.list("", deadline))) {
     if (!entry.is_directory || !parse_partition_directory(entry.name)) continue;
@@ -28,7 +25,11 @@ Result<> check_has_no_logs(Disk& disk, Time deadline) {
   return {};
 }
 
-}  // namespace
+Uuid sample_id(RandomStream& ids) {
+  const std::uint64_t high = ids.next();
+  const std::uint64_t low = ids.next();
+  return Uuid::of(high, low);
+}
 
 raft::ReplicaKey replica_key(std::int32_t node, const Uuid& directory) {
   return {raft::NodeId(node), quorum::wire::directory_of(directory)};

@@ -39,6 +39,13 @@ struct StorageFormat {
 /// Errors: already_exists (the directory has an identity); invalid_argument; any disk error.
 Result<> format_storage(Env& env, const StorageFormat& format, Duration disk_timeout);
 
+/// Refuses to found a cluster over the logs of another, whose metadata are probably just not
+/// restored or mounted yet. Suspends. Errors: incomplete; any disk error.
+Result<> check_has_no_logs(Disk& disk, Time deadline);
+
+/// Returns a random id for a directory or a cluster.
+Uuid sample_id(RandomStream& ids);
+
 /// Returns the key by which the quorum identifies a node and its directory.
 raft::ReplicaKey replica_key(std::int32_t node, const Uuid& directory);
 

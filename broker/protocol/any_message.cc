@@ -14,7 +14,9 @@
   API(AddPartitionsToTxn) API(AddOffsetsToTxn) API(EndTxn) API(WriteTxnMarkers) \
   API(TxnOffsetCommit) API(DescribeAcls) API(CreateAcls) API(DeleteAcls) API(DescribeConfigs) \
   API(AlterConfigs) API(AlterReplicaLogDirs) API(DescribeLogDirs) API(SaslAuthenticate) \
-  API(CreatePartitions) API(DeleteGroups) API(ElectLeaders) API(IncrementalAlterConfigs) \
+  API(CreatePartitions) API(CreateDelegationToken) API(RenewDelegationToken) \
+  API(ExpireDelegationToken) API(DescribeDelegationToken) \
+  API(DeleteGroups) API(ElectLeaders) API(IncrementalAlterConfigs) \
   API(AlterPartitionReassignments) API(ListPartitionReassignments) API(OffsetDelete) \
   API(DescribeClientQuotas) API(AlterClientQuotas) API(DescribeUserScramCredentials) \
   API(AlterUserScramCredentials) API(DescribeQuorum) API(AlterPartition) API(UpdateFeatures) \

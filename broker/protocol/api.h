@@ -54,6 +54,10 @@ enum class ApiKey : std::int16_t {
   describe_log_dirs = 35,
   sasl_authenticate = 36,
   create_partitions = 37,
+  create_delegation_token = 38,
+  renew_delegation_token = 39,
+  expire_delegation_token = 40,
+  describe_delegation_token = 41,
   delete_groups = 42,
   elect_leaders = 43,
   incremental_alter_configs = 44,
@@ -108,7 +112,7 @@ struct ApiInfo {
 
 /// The rows are sorted by key. Produce is advertised from version 0, because otherwise librdkafka
 /// disables gzip, snappy and lz4.
-inline constexpr std::array<ApiInfo, 62> apis{{
+inline constexpr std::array<ApiInfo, 66> apis{{
     {ApiKey::produce, "Produce", 3, 13, 9, 0},
     {ApiKey::fetch, "Fetch", 4, 18, 12, 4},
     {ApiKey::list_offsets, "ListOffsets", 1, 11, 6, 1},
@@ -143,6 +147,10 @@ inline constexpr std::array<ApiInfo, 62> apis{{
     {ApiKey::describe_log_dirs, "DescribeLogDirs", 1, 4, 2, 1},
     {ApiKey::sasl_authenticate, "SaslAuthenticate", 0, 2, 2, 0},
     {ApiKey::create_partitions, "CreatePartitions", 0, 3, 2, 0},
+    {ApiKey::create_delegation_token, "CreateDelegationToken", 1, 3, 2, 1},
+    {ApiKey::renew_delegation_token, "RenewDelegationToken", 1, 2, 2, 1},
+    {ApiKey::expire_delegation_token, "ExpireDelegationToken", 1, 2, 2, 1},
+    {ApiKey::describe_delegation_token, "DescribeDelegationToken", 1, 3, 2, 1},
     {ApiKey::delete_groups, "DeleteGroups", 0, 2, 2, 0},
     {ApiKey::elect_leaders, "ElectLeaders", 0, 2, 2, 0},
     {ApiKey::incremental_alter_configs, "IncrementalAlterConfigs", 0, 1, 1, 0},

@@ -20,6 +20,7 @@
 #include "broker/protocol/messages/create_acls.h"
 #include "broker/protocol/messages/create_partitions.h"
 #include "broker/protocol/messages/create_topics.h"
+#include "broker/protocol/messages/delegation_tokens.h"
 #include "broker/protocol/messages/delete_acls.h"
 #include "broker/protocol/messages/delete_groups.h"
 #include "broker/protocol/messages/delete_records.h"

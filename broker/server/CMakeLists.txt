@@ -1,3 +1,4 @@
 faultline_component(server
-  WARM login*.cc run_broker.cc sasl_listener.cc
-  DEPS handlers group_handlers broker_monitor node client quorum_wire sasl web)
+  COLD run_container.cc
+  WARM first_topics.cc login*.cc run_broker.cc sasl_listener.cc
+  DEPS handlers group_handlers broker_monitor founding node client quorum_wire sasl web)

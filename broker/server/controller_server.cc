@@ -3,6 +3,7 @@
 #include <array>
 #include <memory>
 
+#include "broker/founding/inquiry.h"
 #include "broker/protocol/messages.h"
 #include "broker/security/access/rules.h"
 #include "broker/server/dispatch_table.h"
@@ -162,6 +163,11 @@ Result<FinishRequest> ControllerDispatcher::start(const Slice& frame, Caller& ca
 
 bool ControllerDispatcher::take_over(Stream& stream, const Slice& first_frame,
                                      const NextFrame& next) {
+  if (founding::is_inquiry(first_frame)) {
+    static_cast<void>(
+        founding::send_standing(stream, founding::standing_of(broker_.quorum()), clock_));
+    return true;
+  }
   if (!quorum::is_message_frame(first_frame)) return false;
   broker_.quorum().serve(stream, first_frame, next);
   return true;

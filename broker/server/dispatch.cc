@@ -8,6 +8,7 @@
 #include "broker/server/handlers/admin_log.h"
 #include "broker/server/handlers/authorization.h"
 #include "broker/server/handlers/cluster_view.h"
+#include "broker/server/handlers/delegation_tokens.h"
 #include "broker/server/handlers/fetch_targets.h"
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/groups/handlers.h"
@@ -44,6 +45,13 @@ Result<FinishRequest> defer_handled(BrokerCall call) {
         return handle(taken.context, request);
       }
     });
+  });
+}
+
+template <class Request>
+Result<FinishRequest> defer_without_rule(BrokerCall call) {
+  return defer_call<Request>(std::move(call), [](const BrokerCall& taken, Request& request) {
+    return handle(taken.context, request);
   });
 }
 
@@ -149,6 +157,8 @@ template <class Request, Rule<Request> rule>
 constexpr BrokerApi viewed{Request::api_key, defer_view<Request, rule>, Guard::rule};
 template <class Request, Rule<Request> rule>
 constexpr BrokerApi for_group{Request::api_key, defer_for_group<Request, rule>, Guard::rule};
+template <class Request>
+constexpr BrokerApi turned_off{Request::api_key, defer_without_rule<Request>, Guard::handler};
 
 /// The APIs that a broker serves, and the permissions that they need. ApiVersions returns exactly
 /// this list. An API that is forwarded to the controller also has a row in
@@ -192,6 +202,10 @@ constexpr std::array broker_rows{
     BrokerApi{ApiKey::sasl_authenticate, start_outside_login<protocol::SaslAuthenticateResponse>,
               Guard::none},
     handled<protocol::CreatePartitionsRequest, rule::alter_topics>,
+    turned_off<protocol::CreateDelegationTokenRequest>,
+    turned_off<protocol::RenewDelegationTokenRequest>,
+    turned_off<protocol::ExpireDelegationTokenRequest>,
+    turned_off<protocol::DescribeDelegationTokenRequest>,
     for_group<protocol::DeleteGroupsRequest, rule::delete_groups>,
     forwarded<protocol::ElectLeadersRequest, rule::cluster<Operation::alter>>,
     handled<protocol::IncrementalAlterConfigsRequest, rule::alter_configs>,

@@ -4,6 +4,7 @@
 
 #include "broker/monitor/monitor.h"
 #include "broker/server/controller_server.h"
+#include "broker/server/first_topics.h"
 #include "runtime/companions.h"
 
 namespace faultline {
@@ -39,7 +40,10 @@ Result<> serve(Env& env, Broker& broker, BrokerMonitor& monitor, Event& stop,
 
   TaskGroup readiness(env.tasks);
   readiness.spawn("ready", [&] {
-    if (broker.wait_ready(no_deadline) && watch.on_ready) watch.on_ready(broker, server);
+    if (!broker.wait_ready(no_deadline)) return;
+    static_cast<void>(create_first_topics(env, broker, [&] {
+      if (watch.on_ready) watch.on_ready(broker, server);
+    }));
   });
 
   TRY(parts.wait());

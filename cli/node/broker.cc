@@ -12,7 +12,9 @@
 
 #include "broker/config/budgets.h"
 #include "broker/config/data_directories.h"
+#include "broker/config/startup/read_settings.h"
 #include "broker/server/run_broker.h"
+#include "cli/node/container_node.h"
 #include "cli/node/data_paths.h"
 #include "cli/node/key_file.h"
 #include "cli/node/server_process.h"
@@ -26,26 +28,21 @@ std::string machine_name() {
   return ::gethostname(name.data(), name.size()) == 0 ? name.data() : "localhost";
 }
 
-/// Returns the settings of the file and of the command line.
-Result<BrokerConfig> read_broker_settings(const BrokerOptions& options) {
-  BrokerConfig config;
-  if (!options.config.empty())
-    TRY(read_properties(config, options.config, TRY(read_file(options.config))));
-  for (const std::string& setting : options.settings) {
-    const std::size_t equals = setting.find('=');
-    if (equals == std::string::npos)
-      return Error(Errc::invalid_argument, "--set: expected KEY=VALUE, got '" + setting + "'");
-    TRY(set_property(config, setting.substr(0, equals), setting.substr(equals + 1)));
+startup::Machine this_machine() {
+  startup::Machine machine;
+  machine.read_file = [](const std::string& path) { return read_file(path); };
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string_view text = *entry;
+    machine.variables.emplace(text.substr(0, text.find('=')), text.substr(text.find('=') + 1));
   }
-
-  if (!options.listen.empty()) config.listeners = options.listen;
-  config.host_name = machine_name();
-  return config;
+  return machine;
 }
 
 Result<BrokerConfig> configure(const BrokerOptions& options) {
   BrokerConfig config = TRY(read_broker_settings(options));
   config.reports_changes = true;
+  for (const std::string& warning : config.warnings)
+    print_message("broker", options.log_format, TraceLevel::warning, warning);
 
   config.log_dirs = TRY(absolute_paths(options.data.empty() ? config.log_dirs : options.data));
   TRY(check_cordoned(config.cordoned_log_dirs, config.log_dirs));
@@ -89,10 +86,30 @@ Result<> serve(RealWorld& world, Env& env, const BrokerOptions& options, const B
     std::fflush(stdout);
     notify_ready();
   };
-  return run_broker(env, config, stop, watch, open_further_disks(world, data_directories(config)));
+  const std::vector<FurtherDisk> further = open_further_disks(world, data_directories(config));
+  return config.in_container ? run_container_node(env, config, stop, watch, further)
+                             : run_broker(env, config, stop, watch, further);
 }
 
 }  // namespace
+
+Result<BrokerConfig> read_broker_settings(const BrokerOptions& options) {
+  startup::Sources sources;
+  sources.in_container = options.container;
+  sources.host_name = machine_name();
+  sources.machine = this_machine();
+  if (!options.config.empty())
+    sources.file = TRY(startup::settings_in_file(options.config, TRY(read_file(options.config))));
+
+  for (const std::string& setting : options.settings) {
+    const std::size_t equals = setting.find('=');
+    if (equals == std::string::npos)
+      return Error(Errc::invalid_argument, "--set: expected KEY=VALUE, got '" + setting + "'");
+    sources.options.push_back({setting.substr(0, equals), setting.substr(equals + 1), "--set"});
+  }
+  if (!options.listen.empty()) sources.options.push_back({"listeners", options.listen, "--listen"});
+  return startup::read_settings(std::move(sources));
+}
 
 ExitCode broker(const BrokerOptions& options) {
   const auto usage_error = [&](const std::string& message) {

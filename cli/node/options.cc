@@ -34,6 +34,9 @@ void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
   sub->add_option("--config", options.config, "A properties file with Kafka's keys")
       ->type_name("FILE");
   add_set_option(*sub, options.settings, "Override one setting of the file");
+  sub->add_flag(
+      "--container", options.container,
+      "Act as Kafka's images do: read the KAFKA_ variables, and form a cluster without formatting");
 
   sub->add_option("--io", options.io, "auto, uring or epoll")->capture_default_str();
   sub->add_option("--log-level", options.log_level,

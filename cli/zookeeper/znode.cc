@@ -15,6 +15,7 @@
 #include "reports/json_text.h"
 #include "runtime/asio/real_world.h"
 #include "zookeeper/client/client.h"
+#include "zookeeper/client/connect_string.h"
 #include "zookeeper/protocol/path.h"
 
 namespace faultline::cli {
@@ -304,9 +305,9 @@ class ZnodeCommand {
 };
 
 Result<> run_znode_command(const ZnodeOptions& options) {
-  const std::size_t slash = std::min(options.servers.find('/'), options.servers.size());
-  const std::string chroot =
-      options.servers.substr(slash) == root_path ? "" : options.servers.substr(slash);
+  const Result<zookeeper::ConnectString> named = zookeeper::parse_connect_string(options.servers);
+  if (!named) return Error(Errc::invalid_argument, "--server: " + named.error().detail);
+  const std::string& chroot = named->chroot;
   for (const std::string& path :
        {options.path + (options.sequential ? "0" : ""), chroot.empty() ? "/" : chroot}) {
     if (!is_valid_path(path))
@@ -314,19 +315,8 @@ Result<> run_znode_command(const ZnodeOptions& options) {
                    "expected a path such as /app/config, got '" + path + "'");
   }
 
-  ClientConfig config{.servers = {},
+  ClientConfig config{.servers = named->servers,
                       .session_timeout = std::chrono::milliseconds(options.timeout_ms)};
-  for (const std::string_view server :
-       list_items(std::string_view(options.servers).substr(0, slash))) {
-    const Result<Endpoint> address =
-        parse_endpoint(server.find(':') == std::string_view::npos ? std::string(server) + ":2181"
-                                                                  : std::string(server));
-    if (!address)
-      return Error(Errc::invalid_argument,
-                   fmt::format("--server: expected HOST:PORT, got '{}'", server));
-    config.servers.push_back(*address);
-  }
-  if (config.servers.empty()) return Error(Errc::invalid_argument, "--server: expected HOST:PORT");
   if (!options.auth.empty()) config.credentials = {{"digest", options.auth}};
 
   const std::unique_ptr<RealWorld> world = TRY(

@@ -222,7 +222,8 @@ Result<std::shared_ptr<const Material>> Context::load(const Settings& contents) 
     // As in Java, every certificate in the trust store is trusted, even if it is not a root
     // certificate.
     X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
-    const Certificates trusted = TRY(read_certificates(*library_, contents.trust));
+    const Certificates trusted =
+        TRY(read_certificates(*library_, contents.trust, StorePart::trusted));
     for (const Owned<X509>& certificate : trusted) X509_STORE_add_cert(store, certificate.get());
   }
 

@@ -4,8 +4,11 @@
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/pkcs12.h>
+#include <openssl/provider.h>
 
 #include <algorithm>
+
+#include "tls/jks.h"
 
 namespace faultline::tls {
 namespace {
@@ -52,12 +55,23 @@ std::string with_line_breaks(std::string_view text) {
 /// can be loaded into our own Library.
 Result<std::string> pkcs12_as_pem(const Source& source) {
   const Owned<PKCS12> store(d2i_PKCS12_bio(reader_of(source.text).get(), nullptr), PKCS12_free);
-  if (!store) return unusable(source, "expected PEM or PKCS12");
+  if (!store) return unusable(source, "expected PEM, PKCS12 or JKS");
 
   EVP_PKEY* key = nullptr;
   X509* own = nullptr;
   STACK_OF(X509)* others = nullptr;
-  if (PKCS12_parse(store.get(), source.password.c_str(), &key, &own, &others) != 1) {
+  const auto parse = [&] {
+    ERR_clear_error();
+    return PKCS12_parse(store.get(), source.password.c_str(), &key, &own, &others) == 1;
+  };
+  bool is_parsed = parse();
+  if (!is_parsed && ERR_GET_REASON(ERR_peek_last_error()) != PKCS12_R_MAC_VERIFY_FAILURE) {
+    // Until 2021, Java and OpenSSL encrypted certificates with RC2, which is now in a module.
+    OSSL_PROVIDER* const legacy = OSSL_PROVIDER_try_load(nullptr, "legacy", 1);
+    is_parsed = parse();
+    if (legacy != nullptr) OSSL_PROVIDER_unload(legacy);
+  }
+  if (!is_parsed) {
     if (ERR_GET_REASON(ERR_peek_last_error()) == PKCS12_R_MAC_VERIFY_FAILURE)
       return unusable(source, "the password is wrong");
     return unusable(source,
@@ -79,11 +93,39 @@ Result<std::string> pkcs12_as_pem(const Source& source) {
   return text_in(*pem);
 }
 
-Result<std::string> as_pem(const Source& source) {
-  if (source.text.starts_with("\xfe\xed\xfe\xed") || source.text.starts_with("\xce\xce\xce\xce")) {
+/// As in Java, a trust store also trusts the first certificate of each key.
+Result<std::string> jks_as_pem(const Source& source, StorePart part) {
+  const Owned<BIO> pem(BIO_new(BIO_s_mem()), BIO_free_all);
+  const auto write = [&](const char* label, const std::string& der) {
+    PEM_write_bio(pem.get(), label, "", reinterpret_cast<const unsigned char*>(der.data()),
+                  static_cast<long>(der.size()));
+  };
+  const std::vector<JksEntry> entries = TRY(read_jks(source.text, source.password));
+  if (part == StorePart::trusted) {
+    for (const JksEntry& entry : entries) write("CERTIFICATE", entry.certificates.front());
+    return text_in(*pem);
+  }
+
+  const auto own = std::ranges::find_if(
+      entries, [](const JksEntry& entry) { return !entry.encrypted_key.empty(); });
+  if (own == entries.end()) return std::string();
+  for (const std::string& certificate : own->certificates) write("CERTIFICATE", certificate);
+  const std::string& password = source.key_password.empty() ? source.password : source.key_password;
+  if (part == StorePart::key)
+    write("PRIVATE KEY", TRY(decrypt_jks_key(own->encrypted_key, password)));
+  return text_in(*pem);
+}
+
+Result<std::string> as_pem(const Source& source, StorePart part) {
+  if (source.text.starts_with(jks_magic)) {
+    Result<std::string> pem = jks_as_pem(source, part);
+    if (!pem) return unusable(source, pem.error().detail);
+    return pem;
+  }
+  if (source.text.starts_with("\xce\xce\xce\xce")) {
     return unusable(
         source,
-        fmt::format("Java's own format of key stores (JKS) cannot be read. Convert it: keytool "
+        fmt::format("Java's format JCEKS cannot be read. Convert it: keytool "
                     "-importkeystore -srckeystore {0} -destkeystore {0}.p12 -deststoretype PKCS12",
                     source.path));
   }
@@ -108,7 +150,7 @@ Result<Source> with_content(Secrets& secrets, Source source) {
 }
 
 Result<Owned<EVP_PKEY>> read_key(const Library& library, const Source& source) {
-  const std::string pem = TRY(as_pem(source));
+  const std::string pem = TRY(as_pem(source, StorePart::key));
   if (pem.find("PRIVATE KEY-----") == std::string::npos)
     return unusable(source, "there is no private key in it");
   std::string password = source.password;
@@ -120,8 +162,9 @@ Result<Owned<EVP_PKEY>> read_key(const Library& library, const Source& source) {
                                                                      : "the key is damaged");
 }
 
-Result<Certificates> read_certificates(const Library& library, const Source& source) {
-  const std::string pem = TRY(as_pem(source));
+Result<Certificates> read_certificates(const Library& library, const Source& source,
+                                       StorePart part) {
+  const std::string pem = TRY(as_pem(source, part));
   const Owned<BIO> reader = reader_of(pem);
   std::string no_password;
   Certificates certificates;

@@ -35,7 +35,8 @@ Result<Settings> settings_of(const Properties& properties) {
   Settings settings;
   settings.key = {first_of({"ssl.keystore.location", "ssl.key.location"}),
                   first_of({"ssl.keystore.key", "ssl.key.pem"}),
-                  first_of({"ssl.keystore.password", "ssl.key.password"})};
+                  first_of({"ssl.keystore.password", "ssl.key.password"}),
+                  first_of({"ssl.key.password"})};
   settings.chain = {first_of({"ssl.keystore.location", "ssl.certificate.location"}),
                     first_of({"ssl.keystore.certificate.chain", "ssl.certificate.pem"}),
                     settings.key.password};

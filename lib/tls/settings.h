@@ -13,12 +13,13 @@
 
 namespace faultline::tls {
 
-/// A source of keys or certificates: either a PEM or PKCS12 file, or PEM text in the setting
+/// A source of keys or certificates: either a PEM, PKCS12 or JKS file, or PEM text in the setting
 /// itself. The format is detected from the content.
 struct Source {
   std::string path = {};
-  std::string text = {};      // The text is used if there is no path.
-  std::string password = {};  // The password for a PKCS12 file or an encrypted PEM key.
+  std::string text = {};          // The text is used if there is no path.
+  std::string password = {};      // The password for a store or an encrypted PEM key.
+  std::string key_password = {};  // The key in a JKS file may have a password of its own.
 
   bool is_given() const { return !path.empty() || !text.empty(); }
   bool operator==(const Source&) const = default;

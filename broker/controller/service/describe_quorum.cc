@@ -91,8 +91,9 @@ DescribeQuorumResponse ControllerService::handle(const DescribeQuorumRequest& re
   DescribeQuorumResponse response;
   for (const std::vector<raft::NodeProblem>& found : {*problems, node_.findings()}) {
     for (const raft::NodeProblem& problem : found) {
-      const bool is_difference = problem.kind == raft::NodeProblem::Kind::different_voters;
-      (is_difference ? response.differences : response.problems)
+      const bool is_advice = problem.kind == raft::NodeProblem::Kind::different_voters ||
+                             problem.kind == raft::NodeProblem::Kind::unprotected;
+      (is_advice ? response.differences : response.problems)
           .push_back({static_cast<std::int8_t>(problem.kind), problem.node.value(), problem.what});
     }
   }

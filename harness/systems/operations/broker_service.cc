@@ -10,10 +10,11 @@
 #include "broker/health/diagnosis.h"
 #include "broker/log/trace_points.h"
 #include "broker/node/format.h"
-#include "broker/server/run_broker.h"
+#include "broker/server/run_container.h"
 #include "harness/systems/broker_disks/log_erasure_monitor.h"
 #include "harness/systems/broker_disks/second_disk.h"
 #include "harness/systems/operations/broker_commands.h"
+#include "harness/systems/operations/founding_monitor.h"
 #include "harness/systems/operations/service.h"
 #include "harness/systems/operations/settings.h"
 #include "harness/systems/operations/spare_topics.h"
@@ -62,7 +63,7 @@ Result<Value> as_printed(ClientResult<Value> result) {
 class BrokerService final : public Service {
  public:
   BrokerService(Run& run, ErasureMonitor& erasures)
-      : cluster_(operations_spec_of(run.scenario).cluster), logs_(run, erasures) {
+      : cluster_(operations_spec_of(run.scenario).cluster), logs_(run, erasures), foundings_(run) {
     // The clients' topic keeps its records for a day or more, and no run lasts that long.
     run.world.on_points({&RetentionDecided::point}, [&erasures](const sim::TraceEvent& traced) {
       const auto decided = read_event<RetentionDecided>(traced.point, traced.fields);
@@ -89,17 +90,18 @@ class BrokerService final : public Service {
       watch.on_opened = [&](Broker& broker) {
         logs_.note_opened(process.node, broker);
         process.on_opened(broker.quorum());
+        if (config.in_container && config.has_controller_role())
+          foundings_.watch(process.node, broker.quorum());
       };
       if (cluster_.directories.low == 1 || !config.has_broker_role())
-        return run_broker(process.env, config, process.stop, watch);
+        return run_node(process, config, watch, {});
 
       const std::string root = data_directories().back();
       TRY(create_directories(process.env.disk, root, no_deadline));
       const bool has_failed = false;
       SecondDisk second(process.env.disk, root, has_failed);
       config.log_dirs = "first,second";
-      return run_broker(process.env, config, process.stop, watch,
-                        {{"second", static_cast<Disk*>(&second)}});
+      return run_node(process, config, watch, {{"second", static_cast<Disk*>(&second)}});
     };
   }
 
@@ -190,6 +192,7 @@ class BrokerService final : public Service {
   }
 
   void note_restore() override { logs_.note_restore(); }
+  void note_emptied(const Member& member) override { foundings_.forget(member.machine->node()); }
 
   Result<> prepare(Env& env, const Site& site) override {
     return command(env, site, [&](const Administration& cluster) -> ClientResult<> {
@@ -230,12 +233,22 @@ class BrokerService final : public Service {
   }
 
  private:
+  /// No key is mounted in a container. The site's key stands for the one that a sole node makes.
+  static Result<> run_node(const Process& process, BrokerConfig config, const BrokerWatch& watch,
+                           const std::vector<FurtherDisk>& further) {
+    if (!config.in_container) return run_broker(process.env, config, process.stop, watch, further);
+    const ClusterKey key = *std::exchange(config.cluster_key, std::nullopt);
+    return run_container(process.env, config, {.own_key = [key] { return key; }}, process.stop,
+                         watch, further);
+  }
+
   BrokerConfig config_of(const Site& site, const Member& member) const {
     BrokerConfig config;
     for (const auto& [key, value] : broker_settings().edited_file_of(cluster_, site, member))
       ENSURE(set_broker_config(config, key, value).has_value());
     std::ranges::copy(id_from(site.credentials).bytes, config.cluster_key.emplace().secret.begin());
     config.reports_changes = true;
+    config.in_container = cluster_.containers;
     if (cluster_.small_files.low) {
       config.topic_defaults.segment_bytes = 1024;
       config.metadata_log_max_record_bytes_between_snapshots = 1024;
@@ -305,6 +318,7 @@ class BrokerService final : public Service {
 
   const Cluster& cluster_;
   LogErasureMonitor logs_;
+  FoundingMonitor foundings_;
   std::uint64_t clients_ = 0;
 };
 

@@ -45,6 +45,8 @@ class OperatorDeployment final : public Deployment {
     run_.result.metrics.push_back({"steps", "steps of the operator", operator_.steps_taken()});
     for (const auto& [mistake, count] : operator_.mistakes_made())
       run_.result.ordered.push_back({std::string(name_of(mistake)), count});
+    for (const auto& [procedure, count] : operator_.container_faults())
+      run_.result.ordered.push_back({std::string(name_of(procedure)), count});
     ledger_.conclude();
   }
 

@@ -72,6 +72,7 @@ std::vector<Endpoint> Operator::client_addresses() const {
 Result<> Operator::run(Env& env) {
   env_ = &env;
   activity_ = "found the cluster";
+  if (spec_.cluster.containers) return run_containers();
   for (const Member& founder : site_.members) start(site_, founder, Preparation::found);
   for (const Member& founder : site_.members) TRY(wait_until_ready(founder));
   TRY(repeat("create the topic", [&] { return service_.prepare(env, site_); }));
@@ -151,6 +152,9 @@ Result<> Operator::follow(Procedure procedure) {
     case Procedure::run_command: return run_command();
     case Procedure::edit_files: return edit_files();
     case Procedure::change_topics: return change_topics();
+    case Procedure::restart_container:
+    case Procedure::empty_container:
+    case Procedure::cut_off_container: return disturb_container();
   }
   return {};
 }

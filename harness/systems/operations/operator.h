@@ -3,7 +3,7 @@
 //
 // Files: operator.cc (steps, and the actions that they share), procedures.cc (nodes and voters),
 // backups.cc (procedures that stop the cluster), setting_changes.cc, commands.cc, file_steps.cc,
-// mistakes.cc.
+// containers.cc, mistakes.cc.
 #pragma once
 
 #include <cstdint>
@@ -36,6 +36,7 @@ class Operator {
   const std::string& activity() const { return activity_; }
   std::uint64_t steps_taken() const { return steps_taken_; }
   const std::map<Mistake, std::uint64_t>& mistakes_made() const { return mistakes_made_; }
+  const std::map<Procedure, std::uint64_t>& container_faults() const { return container_faults_; }
 
   /// Returns the number of machines that the first cluster has.
   static std::int64_t first_machines(const Cluster& cluster);
@@ -119,6 +120,13 @@ class Operator {
   Result<> start_with_wrong_clock(const std::vector<Member>& nodes);
   Result<> change_topics();
 
+  // containers.cc
+  Result<> run_containers();
+  void start_later(const Member& node, Duration delay);
+  Result<> disturb_container();
+  Result<> settle_containers();
+  Result<> empty_all_containers();
+
   // mistakes.cc
   void begin_mistake();
   Result<> end_mistake();
@@ -158,12 +166,16 @@ class Operator {
   bool has_edited_files_ = false;
   bool are_clients_stopped_ = true;
   bool has_had_intruders_ = false;
+  std::set<std::int32_t>
+      emptied_;  // The containers that were emptied since `health` last succeeded.
+  std::map<std::int32_t, std::uint64_t> planned_start_;  // A later plan replaces an earlier one.
 
   // The present step.
   Step step_;
   std::string activity_;
   std::uint64_t steps_taken_ = 0;
   std::map<Mistake, std::uint64_t> mistakes_made_;
+  std::map<Procedure, std::uint64_t> container_faults_;
   std::optional<NodeList> planned_nodes_;  // The list that is being rolled out, if any.
   bool has_mistyped_ = false;
   Time mistake_ends_{};  // The time at which intruders are stopped and DNS is repaired.

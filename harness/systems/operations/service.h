@@ -61,6 +61,8 @@ class Service {
   virtual Result<> check_freed(Env&, const Site&) { return {}; }
   /// Call it when a restore brings deleted topics back.
   virtual void note_restore() {}
+  /// Call it when a container has lost its disk.
+  virtual void note_emptied(const Member&) {}
 
   // --- clients ---
 

@@ -39,7 +39,7 @@ bool can_happen(Mistake mistake, Procedure procedure) {
   using enum Procedure;
   if (is_about_files(mistake) || procedure == edit_files)
     return is_about_files(mistake) && procedure == edit_files;
-  if (procedure == change_topics) return mistake == Mistake::none;
+  if (procedure >= change_topics) return mistake == Mistake::none;
   const bool is_wrong_value = mistake >= Mistake::previous_value && mistake <= Mistake::other_value;
   if (is_wrong_value || procedure == change_setting)
     return is_wrong_value && procedure == change_setting;
@@ -162,6 +162,51 @@ Step sample_file_step(const OperationsSpec& spec, bool makes_mistakes, RandomStr
   return step;
 }
 
+/// Founding takes a few hundred milliseconds, and its windows are much shorter. So each order of
+/// magnitude of a time is as likely as the next.
+Step sample_container_step(RandomStream random) {
+  using enum Procedure;
+  constexpr std::array procedures{wait,
+                                  restart_container,
+                                  restart_container,
+                                  empty_container,
+                                  empty_container,
+                                  cut_off_container,
+                                  cut_off_container};
+  const auto time_up_to = [&](std::int64_t doublings) {
+    return std::chrono::milliseconds(
+        random.between(0, std::int64_t{16} << random.between(0, doublings)));
+  };
+  Step step;
+  step.procedure = procedures[random.below(procedures.size())];
+  if (step.procedure == wait) return step;
+  step.node = random.between(0, 7);
+  step.variant = random.between(0, 5);
+  step.after = time_up_to(7);
+  step.down_for = time_up_to(10);
+  return step;
+}
+
+void check_containers(const OperationsSpec& spec, Problems& problems) {
+  const bool has_containers = spec.cluster.containers;
+  if (has_containers &&
+      (spec.service != ServiceKind::broker || spec.random_procedures != Repertoire::guides ||
+       spec.cluster.replicas.low < 3))
+    problems.add("cluster.containers",
+                 "only brokers take this key, and not with random_procedures or replicas");
+  for (std::size_t i = 0; i < spec.steps.size(); ++i) {
+    const Step& step = spec.steps[i];
+    const bool is_of_containers = step.procedure >= Procedure::restart_container;
+    const bool only_waits = step.procedure == Procedure::wait && step.mistake == Mistake::none;
+    if (!has_containers && (is_of_containers || step.after != Duration()))
+      problems.add(item_path("step", i), "this step needs cluster.containers = true");
+    if (has_containers && !is_of_containers && !only_waits)
+      problems.add(item_path("step", i),
+                   "containers take only restart_container, empty_container, cut_off_container and "
+                   "wait, without a mistake");
+  }
+}
+
 /// Returns whether the cluster is one that the guides describe.
 bool is_as_in_guides(const Cluster& cluster) {
   return cluster.voters.low >= 3 && cluster.replicas.low == 3 && cluster.directories.high == 1 &&
@@ -240,6 +285,9 @@ EnumNames<Procedure> names_of(Procedure) {
       {run_command, "run_command"},
       {edit_files, "edit_files"},
       {change_topics, "change_topics"},
+      {restart_container, "restart_container"},
+      {empty_container, "empty_container"},
+      {cut_off_container, "cut_off_container"},
   });
   return names;
 }
@@ -311,6 +359,7 @@ void describe(Fields& fields, Step& step) {
   fields.add("node", step.node);
   fields.add("each_node", step.each_node);
   fields.add("down_for", step.down_for, {.max = Duration(10min).count()});
+  fields.add("after", step.after, {.max = Duration(10min).count()});
   fields.add("variant", step.variant);
   fields.add("setting", step.setting);
   fields.add("command", step.command);
@@ -327,6 +376,7 @@ void describe(Fields& fields, Cluster& cluster) {
   fields.add("dedicated_controllers", cluster.dedicated_controllers);
   fields.add("admin_client", cluster.admin_client);
   fields.add("reconfig", cluster.reconfig);
+  fields.add("containers", cluster.containers, fixed);
 }
 
 void describe(Fields& fields, OperationsSpec& spec) {
@@ -351,8 +401,9 @@ void check_spec(const OperationsSpec& spec, Problems& problems) {
   const std::string needs_usual_cluster =
       " a cluster as in the guides: three or more voters, three replicas, one directory, and no "
       "small_files";
-  const bool samples_guides =
-      spec.random_steps.high > 0 && spec.random_procedures == Repertoire::guides;
+  const bool samples_guides = spec.random_steps.high > 0 &&
+                              spec.random_procedures == Repertoire::guides && !cluster.containers;
+  check_containers(spec, problems);
   if (samples_guides && !is_as_in_guides(cluster))
     problems.add("random_steps",
                  "without random_procedures = \"files\", they need" + needs_usual_cluster);
@@ -412,6 +463,10 @@ void sample_spec(SampledScenario& sampled) {
   const bool makes_mistakes = steps.stream("care").chance({5, 6});
   for (std::int64_t i = 0; i < spec.random_steps.low; ++i) {
     const RandomStream random = steps.stream(std::to_string(i));
+    if (cluster.containers) {
+      spec.steps.push_back(sample_container_step(random));
+      continue;
+    }
     spec.steps.push_back(spec.random_procedures == Repertoire::files
                              ? sample_file_step(spec, makes_mistakes, random)
                              : sample_step(spec, is_forgetful, random));

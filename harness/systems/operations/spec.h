@@ -39,6 +39,10 @@ enum class Procedure : std::uint8_t {
   run_command,
   edit_files,  // No guide has this procedure: it is made of mistakes.
   change_topics,
+  // Only containers have the following steps, which do not wait for `health`.
+  restart_container,
+  empty_container,
+  cut_off_container,
 };
 EnumNames<Procedure> names_of(Procedure);
 
@@ -112,6 +116,7 @@ struct Step {
   std::int64_t node = 0;     // A position among the nodes that qualify, modulo their number.
   bool each_node = false;    // If true, the procedure is applied to all of those nodes in turn.
   Duration down_for{};       // How long a node stays down before the operator starts it again.
+  Duration after{};          // The pause before a step of containers.
   std::int64_t variant = 0;  // Selects the details of the mistake, such as which typo is made.
   std::string setting;       // The key of `change_setting`. If it is empty, `variant` selects one.
   Command command = Command::none;  // The command of `run_command`.
@@ -131,6 +136,7 @@ struct Cluster {
   /// Whether a client keeps changing the brokers' metadata. Otherwise the quorum is mostly idle.
   Range<bool> admin_client{false, false};
   Range<bool> reconfig{false, false};  // ZooKeeper's reconfigEnabled.
+  bool containers = false;             // Nobody formats the brokers: they run as with --container.
 };
 
 struct OperationsSpec {

@@ -4,6 +4,7 @@
 #include "harness/faults/words.h"
 #include "harness/systems/operations/built_in_scenarios.h"
 #include "harness/systems/operations/deployment.h"
+#include "harness/systems/operations/founding_monitor.h"
 #include "harness/systems/operations/operator.h"
 #include "quorum/catalog/bugs.h"
 #include "quorum/catalog/probes.h"
@@ -21,7 +22,10 @@ Catalog operations_catalog() {
       .probes = {probes::of_quorum_operations.begin(), probes::of_quorum_operations.end()},
       .rules = {{voters_changed_by_one_file, checkers::Severity::safety, "operator",
                  "the settings file of one node does not change who votes",
-                 "docs/zookeeper/reference.md"}},
+                 "docs/zookeeper/reference.md"},
+                {second_founding, checkers::Severity::safety, "quorum",
+                 "containers found a cluster only if no voter has the data of another",
+                 "docs/broker/founding.md"}},
       .scenario_folder = "procedures/",
       .scenarios = {built_in_scenarios().begin(), built_in_scenarios().end()}};
   catalog.bugs.insert(

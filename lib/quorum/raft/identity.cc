@@ -108,6 +108,7 @@ std::string_view to_string(NodeProblem::Kind kind) {
     case NodeProblem::Kind::no_quorum_in_settings: return "no_quorum_in_settings";
     case NodeProblem::Kind::different_voters: return "different_voters";
     case NodeProblem::Kind::unusable_settings: return "unusable_settings";
+    case NodeProblem::Kind::unprotected: return "unprotected";
   }
   return "quorum_problem";  // A newer program may send other kinds.
 }

@@ -38,8 +38,9 @@ struct NodeProblem {
     unresolved_name,  // `node` is the voter that has the name.
     sole_voter,
     no_quorum_in_settings,
-    different_voters,  // This is the only kind that allows stopping a node.
+    different_voters,  // This kind and `unprotected` allow stopping a node.
     unusable_settings,
+    unprotected,
   };
 
   Kind kind = Kind::lagging_voter;

@@ -295,4 +295,16 @@ def settings(d):
         d.ask(f"resources of type {kinds[0]}", "ListConfigResources", 1, resource_types=kinds)
 
 
-CASES = topics, metadata, settings
+def tokens(d):
+    """Both systems run without delegation tokens."""
+    other = dict(owner_principal_type="User", owner_principal_name="other")
+    group = dict(principal_type="Group", principal_name="all")
+    d.ask("create", "CreateDelegationToken", 1)
+    d.ask("create for another user", "CreateDelegationToken", 3, **other)
+    d.ask("create with a group as renewer", "CreateDelegationToken", 3, renewers=[group])
+    d.ask("renew", "RenewDelegationToken", 2, hmac=b"x")
+    d.ask("expire", "ExpireDelegationToken", 2, hmac=b"x")
+    d.ask("describe", "DescribeDelegationToken", 3, owners=None)
+
+
+CASES = topics, metadata, settings, tokens

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/text.h"
 #include "broker/config/config_sources.h"
 #include "broker/config/group_config.h"
 #include "broker/config/kafka_keys.h"
@@ -56,11 +57,25 @@ class Describer {
     if (!is_wanted(name)) return;
     const ConfigKey<SecuritySettings>& key = *find_security_key(name);
     add(key, name, {{name, value, ConfigSource::started_with}}, /*read_only=*/true);
-    if (!is_secret(key)) return;
-    Description& description = descriptions_.back();
-    description.is_sensitive = true;
-    description.value.reset();
-    for (auto& synonym : description.synonyms) synonym.value.reset();
+    if (is_secret(key)) hide(name);
+  }
+
+  /// Hides the values of a setting that was added.
+  void hide(std::string_view name) {
+    const auto description = std::ranges::find(descriptions_, name, &Description::name);
+    if (description == descriptions_.end()) return;
+    description->is_sensitive = true;
+    description->value.reset();
+    for (auto& synonym : description->synonyms) synonym.value.reset();
+  }
+
+  /// Kafbat UI and its relatives read a broker's release from this key of Kafka 3. Without it, they
+  /// assume Kafka 1.0, or take our metadata.version for one of Kafka's.
+  void add_release() {
+    const std::string name = "inter.broker.protocol.version";
+    const ConfigKey<BrokerConfig> key{name, static_cast<std::string BrokerConfig::*>(nullptr),
+                                      "The newest release of Kafka whose requests are all served."};
+    add(key, name, {{name, "4.0", ConfigSource::built_in}}, /*read_only=*/true);
   }
 
   /// Adds a broker setting that is stored but not recognised.
@@ -164,6 +179,11 @@ Outcome<> describe_broker(Broker& broker, const std::string& name, Describer& de
       return broker.image().config(metadata::ConfigScope::broker, id).contains(key);
     };
     if (!all_brokers && !is_set_for(name) && !is_set_for("")) describer.add_security(key, value);
+  }
+
+  if (!all_brokers) {
+    describer.add_release();
+    for (const std::string& key : broker.config().provided_keys) describer.hide(in_lower_case(key));
   }
 
   describe_unknown(broker.image(), name, describer);

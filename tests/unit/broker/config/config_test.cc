@@ -57,8 +57,8 @@ TEST_CASE("config: an error gives the file, the line, the key and a fix") {
   CHECK(complaint("log.cleanup.policy=keep") ==
         "server.properties:1: log.cleanup.policy: expected 'delete' or 'compact', got 'keep'");
   CHECK(complaint("broker") == "server.properties:1: expected key=value");
-  CHECK(complaint("zookeeper.connect=localhost:2181") ==
-        "server.properties:1: unknown configuration key 'zookeeper.connect'");
+  CHECK(complaint("zookeeper.connect=localhost:2181")
+            .starts_with("server.properties:1: zookeeper.connect: only --container"));
 }
 
 TEST_CASE("config: values that contradict each other are refused") {

@@ -28,7 +28,7 @@ TEST_CASE("tls: settings that cannot work are refused with their reason") {
   files["mixed"] = rig.authority.key + rig.server_identity.certificate;
   files["cut"] = files["good"] + rig.authority.certificate.substr(0, 200);
   files["keyless"] = rig.server_identity.certificate;
-  files["s.jks"] = "\xfe\xed\xfe\xed";
+  files["s.jks"] = "\xce\xce\xce\xce";
   files["empty"] = "";
   const auto refusal_of = [&](const std::string& key, const std::string& value) {
     Properties properties{{"ssl.keystore.location", "good"}};
@@ -45,7 +45,7 @@ TEST_CASE("tls: settings that cannot work are refused with their reason") {
              ContainsSubstring("certificate 2 is damaged"));
   CHECK_THAT(refusal_of("ssl.keystore.location", "keyless"), ContainsSubstring("no private key"));
   CHECK_THAT(refusal_of("ssl.keystore.location", "empty"),
-             ContainsSubstring("expected PEM or PKCS12"));
+             ContainsSubstring("expected PEM, PKCS12 or JKS"));
   CHECK_THAT(refusal_of("ssl.keystore.location", "missing"),
              ContainsSubstring("missing: cannot be read"));
   CHECK_THAT(refusal_of("ssl.keystore.location", ""), ContainsSubstring("needs a key store"));

@@ -1,0 +1,33 @@
+// Makes the configuration of a node from its file, its variables and its command line, of which
+// the later ones win. docs/broker/container-settings.md has the rules for users.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "broker/config/broker_config.h"
+#include "broker/config/startup/setting_list.h"
+
+namespace faultline::startup {
+
+struct Sources {
+  SettingList file;
+  std::vector<Setting> options;  // Their origins begin with "--".
+  bool in_container = false;
+  std::string host_name = "localhost";
+  Machine machine;
+};
+
+/// The result is not validated yet. Errors: invalid_argument, with a line for each wrong setting.
+Result<BrokerConfig> read_settings(Sources sources);
+
+/// Sets each of `settings`. Errors: invalid_argument, with `errors` and a line for each wrong
+/// setting.
+Result<> apply_settings(BrokerConfig& config, const std::vector<Setting>& settings,
+                        std::vector<std::string> errors = {});
+
+/// If the detail of `error` begins with one of `config.provided_keys`, removes what may quote its
+/// value.
+Error without_provided_value(const BrokerConfig& config, Error error);
+
+}  // namespace faultline::startup

@@ -1,0 +1,1 @@
+faultline_component(founding COLD DEPS node PRIVATE_LIBS fmt::fmt)

@@ -1,0 +1,34 @@
+// run_container() is run_broker() with the rules of --container: nobody formats the data directory
+// or hands out a key (docs/broker/founding.md).
+//
+// A node that is its own only voter cannot know whether brokers will join it. It runs as a cluster
+// of one, with a random key. When another node first reaches its quorum port, it restarts its
+// broker as the first voter of a larger cluster.
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "broker/founding/found_or_join.h"
+#include "broker/server/run_broker.h"
+
+namespace faultline {
+
+struct ContainerHost {
+  /// Returns the random key that this node has made for itself, and makes it at the first call.
+  std::function<Result<ClusterKey>()> own_key;
+  /// Unless its voters are set, they are those of the settings.
+  founding::KnownNodes known = {};
+};
+
+/// Returns the key of a node that is one of several: `config.cluster_key`, or else the well-known
+/// key. Errors: invalid_argument (the settings ask for a protection that needs a secret key).
+Result<ClusterKey> key_among_nodes(const BrokerConfig& config);
+
+/// `config.cluster_key` is the key that the operator has given, if any. The callbacks of `watch`
+/// are called again after a restart of the broker. A voter is ready only once it has its vote.
+/// Errors: as run_broker(), key_among_nodes() and founding::found_or_join().
+Result<> run_container(Env& env, const BrokerConfig& config, const ContainerHost& host, Event& stop,
+                       const BrokerWatch& watch, const std::vector<FurtherDisk>& further = {});
+
+}  // namespace faultline
