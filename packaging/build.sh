@@ -53,4 +53,8 @@ grep -i warning "$work/log" >&2 || true
 mkdir -p "$output"
 rm -f "$output"/faultline_*.deb  # the Containerfile installs whichever version it finds
 mv "$work"/faultline_*.deb "$output/"
+# The folder is also the context of the Containerfile.
+rm -rf "$output/container"
+cp -r "$ROOT/packaging/container" "$output/"
+chmod -R a+rX "$output/container"
 printf '%s\n' "$output"/faultline_*.deb

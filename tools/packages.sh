@@ -38,6 +38,9 @@ SERVER_PACKAGES=(postgresql python3-psycopg2 redis-server python3-redis etcd-ser
   python3-pika)
 DEBIAN_PACKAGES=(build-essential debhelper)
 DEBIAN_TEST_PACKAGES=(debootstrap lintian procps python3 systemd-container)
+IMAGE_TEST_PACKAGES=("${DEBIAN_PACKAGES[@]}" aardvark-dns debootstrap iproute2 iptables netavark
+  podman runc systemd-container)
+NIGHTLY_PACKAGES+=("${IMAGE_TEST_PACKAGES[@]}")
 RELEASE_PACKAGES=(default-jdk-headless dpkg-dev make maven nasm python3)
 RELEASE_TEST_PACKAGES=(bubblewrap debootstrap procps python3-venv python3-yaml
   python3-confluent-kafka systemd-container)

@@ -43,3 +43,17 @@ jobs:
           name: faultline-debian
           path: build/package/*.deb
           if-no-files-found: error
+      - name: Build the image, and pass a record through it
+        run: |
+          docker build --file packaging/Containerfile --tag faultline build/package
+          docker run --detach --name kafka faultline
+          echo hello | docker exec --interactive kafka faultline produce greetings
+          docker exec kafka faultline consume greetings --from earliest --count 1 | grep -x hello
+          docker stop kafka
+          test "$(docker wait kafka)" = 0
+          docker save faultline | gzip >build/faultline-image.tar.gz
+      - uses: actions/upload-artifact@v4
+        with:
+          name: faultline-image
+          path: build/faultline-image.tar.gz
+          if-no-files-found: error

@@ -432,6 +432,8 @@ void add_quorum(CLI::App& app, QuorumOptions& options, Command& command) {
   add_json(*add_verb(*sub, "describe", "Print leader, voters and observers", options, command,
                      Action::describe, &quorum),
            options.json);
+  add_verb(*sub, "brokers", "Print the cluster's id and its registered brokers", options, command,
+           Action::brokers, &quorum);
 
   const auto add = [&](const char* name, const char* what, Action action) {
     CLI::App* verb = add_verb(*sub, name, what, options, command, action, &quorum);

@@ -114,6 +114,17 @@ ClientResult<ExitCode> describe(const QuorumOptions& options, const Administrati
   return ExitCode::ok;
 }
 
+ClientResult<ExitCode> print_registered_brokers(const Administration& cluster) {
+  const ClusterDescription described = TRY(cluster.admin.describe_cluster(cluster.deadline()));
+  fmt::print("cluster {}\n", described.cluster_id);
+  Table table({"BROKER", "STATE", "ADDRESS", "RACK"});
+  for (const auto& [id, broker] : described.brokers)
+    table.add({std::to_string(id), broker.is_fenced ? "fenced" : "active",
+               to_string(broker.endpoint), broker.rack.value_or("-")});
+  table.print();
+  return ExitCode::ok;
+}
+
 }  // namespace
 
 ExitCode quorum(const QuorumOptions& options) {
@@ -121,6 +132,8 @@ ExitCode quorum(const QuorumOptions& options) {
                     [&](const Administration& cluster) -> ClientResult<ExitCode> {
                       switch (options.action) {
                         case QuorumOptions::Action::describe: return describe(options, cluster);
+                        case QuorumOptions::Action::brokers:
+                          return print_registered_brokers(cluster);
                         case QuorumOptions::Action::add: return add(options, cluster);
                         case QuorumOptions::Action::move: return move_voter(options, cluster);
                         case QuorumOptions::Action::remove: return remove(options, cluster);

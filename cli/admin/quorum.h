@@ -1,4 +1,4 @@
-// Declares the commands `faultline quorum describe | add | move | remove`.
+// Declares the commands `faultline quorum describe | brokers | add | move | remove`.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@
 namespace faultline::cli {
 
 struct QuorumOptions {
-  enum class Action : std::uint8_t { describe, add, move, remove };
+  enum class Action : std::uint8_t { describe, brokers, add, move, remove };
 
   ClientOptions client;
   Action action = Action::describe;

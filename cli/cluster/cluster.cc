@@ -11,6 +11,7 @@
 #include "cli/admin/admin_command.h"
 #include "cli/admin/unregister.h"
 #include "cli/cluster/cluster_proxy.h"
+#include "cli/cluster/container_plan.h"
 #include "cli/cluster/ensemble_view.h"
 #include "cli/cluster/local_cluster.h"
 #include "cli/cluster/network_faults.h"
@@ -43,6 +44,14 @@ std::vector<std::int32_t> all_nodes(const LocalCluster& cluster) {
 void print_now(const std::string& line) {
   fmt::print("{}\n", line);
   std::fflush(stdout);
+}
+
+void print_public_listeners(const ClusterState& state) {
+  for (const PublicListener& listener : state.public_listeners) {
+    if (!state.nodes.contains(listener.node)) continue;
+    fmt::print("broker {} listens on port {}, and advertises {}://{}\n", listener.node,
+               listener.port, listener.name, to_string(listener.advertised));
+  }
 }
 
 /// Stops the nodes and prints the outcome. Returns true if no node had to be killed.
@@ -123,6 +132,39 @@ Result<> up(const ClusterOptions& options) {
   }
 
   for (const std::int32_t id : started) TRY(cluster->wait_in_sync(id, options.timeout_ms));
+  return {};
+}
+
+ClientResult<ExitCode> create_missing_topics(const Administration& brokers,
+                                             const std::vector<FirstTopic>& topics) {
+  const auto present = TRY(brokers.admin.list_topics(brokers.deadline()));
+  for (const FirstTopic& first : topics) {
+    client::NewTopic topic{first.name, first.partitions, first.replicas, {}};
+    if (!first.cleanup_policy.empty()) topic.configs["cleanup.policy"] = first.cleanup_policy;
+    if (!present.contains(topic.name)) TRY(brokers.admin.create_topic(topic, brokers.deadline()));
+  }
+  return ExitCode::ok;
+}
+
+Result<> up_in_container(const ClusterOptions& options) {
+  const ContainerPlan plan = TRY(plan_container(options));
+  if (!LocalCluster::exists(options.directory))
+    TRY(LocalCluster::create(options.directory, plan.cluster));
+  const std::unique_ptr<LocalCluster> cluster = TRY(LocalCluster::open(options.directory));
+  TRY(cluster->follow_plan(plan.cluster));
+
+  const std::vector<std::int32_t> ids = all_nodes(*cluster);
+  TRY(cluster->start(ids));
+  TRY(cluster->wait_ready(ids, options.timeout_ms));
+  for (const std::int32_t id : ids) TRY(cluster->wait_in_sync(id, options.timeout_ms));
+  const ExitCode created = administer(
+      "cluster", {bootstrap_of(cluster->addresses()), options.timeout_ms, ""},
+      [&](const Administration& brokers) { return create_missing_topics(brokers, plan.topics); });
+  if (created != ExitCode::ok)
+    return Error(Errc::closed, "cannot create the topics of KAFKA_CREATE_TOPICS");
+
+  TRY(cluster->publish());
+  print_public_listeners(cluster->state());
   return {};
 }
 
@@ -207,6 +249,7 @@ void print_status(const LocalCluster& cluster, const ClusterView& view) {
   }
 
   table.print();
+  print_public_listeners(cluster.state());
   for (const LinkFault& fault : cluster.state().faults) fmt::print("{}\n", link_fault_text(fault));
   if (cluster.state().has_proxy && state_of(cluster.state().proxy) == ProcessState::gone)
     fmt::print("the proxy is not running; `faultline cluster up` starts it\n");
@@ -301,6 +344,10 @@ ExitCode add(const ClusterOptions& options) {
     const std::unique_ptr<LocalCluster> cluster = TRY(LocalCluster::open(options.directory));
     if (cluster->addresses().empty())
       return Error(Errc::closed, "no broker is running, so the new one cannot join");
+    if (!cluster->state().public_listeners.empty())
+      return Error(
+          Errc::invalid_argument,
+          "a container has no ports for another broker; set FAULTLINE_BROKERS for a new container");
     if (!cluster->state().faults.empty())
       return Error(Errc::closed,
                    "a new node would be on no side of the present network faults; "
@@ -415,7 +462,7 @@ ExitCode ended(const Result<>& result) { return result ? ExitCode::ok : fail(res
 ExitCode cluster(const ClusterOptions& options) {
   using Action = ClusterOptions::Action;
   switch (options.action) {
-    case Action::up: return ended(up(options));
+    case Action::up: return ended(options.container ? up_in_container(options) : up(options));
     case Action::status: return ended(status(options));
     case Action::kill: return ended(signal(options, &LocalCluster::kill, "killed"));
     case Action::pause: return ended(signal(options, &LocalCluster::pause, "paused"));

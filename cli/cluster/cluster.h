@@ -40,6 +40,8 @@ struct ClusterOptions {
   std::vector<std::string> settings;  // The KEY=VALUE settings that `up` gives to every node.
   bool secure = false;                // If true, `up` enables TLS, SCRAM and ACLs.
   bool proxy = false;                 // If true, `up` puts the nodes behind the proxy at once.
+  bool container = false;             // If true, `up` follows container_plan.h.
+  std::string config;                 // The container's properties file, if it has one.
   /// The two sides of `partition` and `delay`, as lists of ids, "servers" and "clients".
   std::string nodes;
   std::string peers = "servers,clients";

@@ -41,6 +41,10 @@ class ClusterProxy {
       if (!state) continue;  // On a full disk, the file is overwritten in place.
 
       follow_nodes(*state);
+      if (state->is_published && !published_.is_set()) {
+        published_.set();
+        world_.run_for(Duration{});
+      }
       TRY(opened_);
       if (std::exchange(applied, state->revision) == state->revision) continue;
       apply(state->faults);
@@ -56,16 +60,18 @@ class ClusterProxy {
   };
   using Link = std::pair<sim::NodeId, sim::NodeId>;
 
+  /// Requires: the public routes come last.
   void add_place(std::int32_t id, std::vector<sim::proxy::Route> routes) {
     const std::string name = "node-" + std::to_string(id);
     Place& place = places_[id];
     place.node = world_.add_node(name, {name}, [this, &place, routes](Env& env) {
       sim::proxy::ProxyNode node(proxy_, env);
+      place.proxied = &node;
       for (const sim::proxy::Route& route : routes) {
+        if (route.is_public() && !published_.wait()) return;
         if (opened_) opened_ = node.open(route);
       }
       if (routes.empty()) node.set_process(sim::proxy::ProxyNode::other_processes);
-      place.proxied = &node;
       static_cast<void>(sleep_until(no_deadline));
     });
     world_.run_for(Duration{});
@@ -78,6 +84,11 @@ class ClusterProxy {
         std::vector<sim::proxy::Route> routes{{node.listener, node.bound_listener()}};
         if (node.controller_back_port != 0)
           routes.push_back({node.controller_listener, node.bound_controller_listener()});
+        for (const PublicListener& listener : state.public_listeners) {
+          if (listener.node == id)
+            routes.push_back(
+                {{"0.0.0.0", listener.port}, {node.listener.host, listener.back_port}});
+        }
         add_place(id, std::move(routes));
       }
       places_.at(id).proxied->set_process(node.process.pid);
@@ -130,6 +141,7 @@ class ClusterProxy {
   sim::World world_{proxy_world_options()};
   sim::proxy::Proxy proxy_{world_};
   std::map<std::int32_t, Place> places_;
+  Event published_;
   Result<> opened_;  // The first failure to open a port.
   std::map<Link, sim::NetworkPartition> cut_;
   std::set<Link> delayed_;

@@ -73,6 +73,14 @@ ordered_json proxy_json(const ClusterState& state) {
                               {"peers", fault.peers},
                               {"one_way", fault.is_one_way},
                               {"delay_ms", fault.delay_ms}});
+  json["published"] = state.is_published;
+  for (const PublicListener& listener : state.public_listeners)
+    json["public_listeners"].push_back({{"node", listener.node},
+                                        {"name", listener.name},
+                                        {"port", listener.port},
+                                        {"advertised_host", listener.advertised.host},
+                                        {"advertised_port", listener.advertised.port},
+                                        {"back_port", listener.back_port}});
   return json;
 }
 
@@ -87,6 +95,18 @@ void read_proxy(const ordered_json& json, ClusterState& state) {
     one.at("peers").get_to(fault.peers);
     one.at("one_way").get_to(fault.is_one_way);
     one.at("delay_ms").get_to(fault.delay_ms);
+  }
+
+  state.is_published = json.value("published", false);
+  if (!json.contains("public_listeners")) return;
+  for (const ordered_json& one : json.at("public_listeners")) {
+    PublicListener& listener = state.public_listeners.emplace_back();
+    one.at("node").get_to(listener.node);
+    one.at("name").get_to(listener.name);
+    one.at("port").get_to(listener.port);
+    one.at("advertised_host").get_to(listener.advertised.host);
+    one.at("advertised_port").get_to(listener.advertised.port);
+    one.at("back_port").get_to(listener.back_port);
   }
 }
 

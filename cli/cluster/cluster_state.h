@@ -62,6 +62,15 @@ struct LinkFault {
 };
 inline constexpr std::int32_t clients_id = 0;
 
+/// A further listener of a broker in a container. The proxy opens `port` on all interfaces.
+struct PublicListener {
+  std::int32_t node = 0;
+  std::string name;
+  std::uint16_t port = 0;
+  Endpoint advertised;
+  std::uint16_t back_port = 0;
+};
+
 struct ClusterState {
   std::string cluster_id;
   std::int32_t next_id = 1;  // Node ids are never reused.
@@ -72,6 +81,9 @@ struct ClusterState {
   std::map<std::int32_t, ClusterNode> nodes;
   bool has_proxy = false;  // Whether new nodes are put behind the proxy (cluster_proxy.h).
   Process proxy;
+  std::vector<PublicListener> public_listeners;
+  /// Their ports open only when all brokers serve, because tools take an open port for readiness.
+  bool is_published = false;
   std::vector<LinkFault> faults;
   std::uint64_t revision = 0;  // Counts the changes that the proxy has to confirm.
 

@@ -102,11 +102,12 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
 
   std::unique_ptr<LocalCluster> cluster(new LocalCluster(directory, std::move(lock)));
   ClusterState& state = cluster->state_;
-  state.cluster_id = to_string(sample_uuid());
+  state.cluster_id = plan.cluster_id.empty() ? to_string(sample_uuid()) : plan.cluster_id;
   state.first_port = plan.first_port;
   state.settings = plan.settings;
   state.is_secure = plan.is_secure;
   state.has_proxy = plan.has_proxy;
+  state.public_listeners = plan.public_listeners;
 
   const std::int32_t voters =
       plan.controllers > 0 ? plan.controllers : voting_brokers(plan.brokers);
@@ -238,6 +239,8 @@ sim::proxy::FreePorts LocalCluster::free_ports() const {
   for (const auto& [id, node] : state_.nodes)
     free.leave_out({node.listener.port, node.controller_listener.port, node.metrics_listener.port,
                     node.back_port, node.controller_back_port});
+  for (const PublicListener& listener : state_.public_listeners)
+    free.leave_out({listener.port, listener.advertised.port, listener.back_port});
   return free;
 }
 
@@ -263,6 +266,27 @@ Result<> LocalCluster::update_properties() const {
   return {};
 }
 
+std::string LocalCluster::listener_properties(const ClusterNode& node) const {
+  std::string text;
+  std::string name = state_.is_secure ? "SASL_SSL://" : "";
+  if (!state_.public_listeners.empty()) {
+    // A public listener may have the usual name.
+    name = "FAULTLINE_CLUSTER://";
+    text = "inter.broker.listener.name=FAULTLINE_CLUSTER\n";
+  }
+
+  std::string bound = name + to_string(node.bound_listener());
+  std::string advertised = name + to_string(node.listener);
+  for (const PublicListener& listener : state_.public_listeners) {
+    if (listener.node != node.id) continue;
+    bound += fmt::format(",{}://{}:{}", listener.name, host, listener.back_port);
+    advertised += fmt::format(",{}://{}", listener.name, to_string(listener.advertised));
+  }
+  text += "listeners=" + bound + "\n";
+  if (node.back_port != 0) text += "advertised.listeners=" + advertised + "\n";
+  return text;
+}
+
 std::string LocalCluster::properties_of(const ClusterNode& node) const {
   std::string text = "# Written by `faultline cluster` before each start of this node.\n";
   const auto set = [&](std::string_view key, const std::string& value) {
@@ -270,9 +294,7 @@ std::string LocalCluster::properties_of(const ClusterNode& node) const {
   };
 
   set("node.id", std::to_string(node.id));
-  const std::string protocol = state_.is_secure ? "SASL_SSL://" : "";
-  set("listeners", protocol + to_string(node.bound_listener()));
-  if (node.back_port != 0) set("advertised.listeners", protocol + to_string(node.listener));
+  text += listener_properties(node);
   if (state_.is_secure) text += security_properties(directory_, path_of(node.id));
   if (node.metrics_listener.port != 0) set("metrics.listener", to_string(node.metrics_listener));
 
@@ -636,6 +658,31 @@ Result<> LocalCluster::update_proxy() {
     std::this_thread::sleep_for(poll_interval / 5);
   }
   return {};
+}
+
+Result<> LocalCluster::follow_plan(const ClusterPlan& plan) {
+  for (const auto& [id, node] : state_.nodes) {
+    if (state_of(node.process) != ProcessState::gone)
+      return Error(Errc::invalid_argument, fmt::format("node {} is running already", id));
+  }
+  if (state_.next_id - 1 != plan.brokers || state_.public_listeners.empty())
+    return Error(Errc::invalid_argument,
+                 fmt::format("the cluster in {} was not made for a container with {} brokers; "
+                             "remove that directory to create a new one",
+                             directory_, plan.brokers));
+
+  TRY(stop_proxy());
+  state_.settings = plan.settings;
+  state_.public_listeners = plan.public_listeners;
+  state_.is_published = false;
+  sim::proxy::FreePorts free = free_ports();
+  for (PublicListener& listener : state_.public_listeners) listener.back_port = TRY(free.next());
+  return save();
+}
+
+Result<> LocalCluster::publish() {
+  state_.is_published = true;
+  return update_proxy();
 }
 
 Result<> LocalCluster::stop_proxy() {

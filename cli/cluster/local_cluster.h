@@ -31,6 +31,8 @@ struct ClusterPlan {
   std::vector<std::string> settings;
   bool is_secure = false;
   bool has_proxy = false;
+  std::string cluster_id = {};                        // If empty, the id is random.
+  std::vector<PublicListener> public_listeners = {};  // They need the proxy.
 };
 
 class LocalCluster {
@@ -101,6 +103,12 @@ class LocalCluster {
   Result<> set_faults(std::vector<LinkFault> faults);
   /// Starts the proxy if the cluster has one, and waits until it has applied the saved state.
   Result<> update_proxy();
+  /// Takes the settings and the public listeners of `plan`, because a restarted container may have
+  /// other ones. Ends all faults. Errors: invalid_argument if a node is running, or if the number
+  /// of brokers differs.
+  Result<> follow_plan(const ClusterPlan& plan);
+  /// Opens the ports of the public listeners.
+  Result<> publish();
   /// Ends all faults too.
   Result<> stop_proxy();
 
@@ -112,6 +120,7 @@ class LocalCluster {
   Result<std::int32_t> make_node(bool is_controller);
   Result<> choose_back_ports(ClusterNode& node, sim::proxy::FreePorts& free);
   sim::proxy::FreePorts free_ports() const;
+  std::string listener_properties(const ClusterNode& node) const;
   std::string properties_of(const ClusterNode& node) const;
   Result<> update_properties() const;
   /// Errors: invalid_argument if the settings conflict.

@@ -24,6 +24,7 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
     CLI::App* verb = sub->add_subcommand(name, what);
     verb->add_option("--dir", options.directory, "The cluster's directory")
         ->required()
+        ->envname("FAULTLINE_CLUSTER_DIR")
         ->type_name("DIR");
     if (action != Action::status && action != Action::kill && action != Action::pause &&
         action != Action::resume && action != Action::heal)
@@ -71,6 +72,14 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
       ->excludes("--zookeeper");
   up->add_flag("--proxy", options.proxy,
                "Pass all connections through a proxy, so that `partition` needs no restart");
+  CLI::Option* container = up->add_flag(
+      "--container", options.container,
+      "Take settings and listeners from the KAFKA_ variables, and accept other machines' clients");
+  for (const char* other : {"--controllers", "--zookeeper", "--port", "--secure"})
+    container->excludes(other);
+  up->add_option("--config", options.config, "The container's properties file")
+      ->type_name("FILE")
+      ->needs(container);
 
   CLI::App* status =
       add("status", "Print the running nodes, the partition leaders and the quorum's leader",

@@ -20,11 +20,12 @@ spec:
   template:
     spec:
       restartPolicy: Never
-      securityContext: { fsGroup: 909 }  # the user of the image
+      securityContext: { fsGroup: 1000 }  # the user of the image
       containers:
         - name: hunt
           image: faultline
           workingDir: /hunts
+          command: [faultline]
           args: [hunt, --budget, 1h, --jobs, "4", --shard, "$(JOB_COMPLETION_INDEX)/16"]
           resources:
             requests: { cpu: "4", memory: 4Gi }

@@ -72,7 +72,8 @@ Time Proxy::wait_for(Time due) {
     for (const ProxyNode::Front& front : node->fronts_) {
       if (files[at++].revents == 0) continue;
       if (Descriptor accepted{::accept4(front.listener.number(), nullptr, nullptr, SOCK_CLOEXEC)})
-        admit(std::move(accepted), {node->name_, front.route.port_in_world()});
+        admit(std::move(accepted), {node->name_, front.route.port_in_world()},
+              front.route.is_public());
     }
   }
 
@@ -81,13 +82,13 @@ Time Proxy::wait_for(Time due) {
 }
 
 // A connection whose origin is unknown is closed, because it might cross a partition.
-void Proxy::admit(Descriptor connection, const Endpoint& peer) {
-  const ino_t inode = other_end_of(connection);
+void Proxy::admit(Descriptor connection, const Endpoint& peer, bool is_public) {
+  const ino_t inode = is_public ? 0 : other_end_of(connection);
   auto origin = std::ranges::find_if(nodes_, [&](const ProxyNode* node) {
-    return node->process_ > 0 && sockets_of(node->process_).contains(inode);
+    return !is_public && node->process_ > 0 && sockets_of(node->process_).contains(inode);
   });
   // A server may have closed the socket while its descriptors were read.
-  if (origin == nodes_.end() && other_end_of(connection) != 0)
+  if (origin == nodes_.end() && (is_public || other_end_of(connection) != 0))
     origin = std::ranges::find(nodes_, ProxyNode::other_processes, &ProxyNode::process_);
   if (origin == nodes_.end()) return;
 

@@ -31,6 +31,9 @@ struct Route {
   Endpoint back;
   std::uint16_t alias = 0;  // If not 0, nodes of the world may use this port for `front`.
 
+  /// Whether the front port is open to other machines. All its connections then enter the world at
+  /// the node of ProxyNode::other_processes.
+  bool is_public() const { return front.host == "0.0.0.0"; }
   /// A report recognises a protocol by its usual port.
   std::uint16_t port_in_world() const { return alias != 0 ? alias : front.port; }
 };
@@ -60,7 +63,7 @@ class Proxy {
 
   Time real_time() const { return Time(std::chrono::steady_clock::now() - origin_); }
   Time wait_for(Time due);
-  void admit(process::Descriptor connection, const Endpoint& peer);
+  void admit(process::Descriptor connection, const Endpoint& peer, bool is_public);
 
   World& world_;
   std::chrono::steady_clock::time_point origin_;

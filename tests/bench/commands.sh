@@ -27,6 +27,8 @@ usage: ./dev bench NAME [OPTIONS]
                                   what security adds
   bench fidelity [NAME...]        the same faults on Apache Kafka and on like = "kafka-4";
                                   --recorded only simulates
+  bench image [--runs 5]          the container image's size, idle memory and time to the first
+                                  record, beside Apache Kafka; needs root and Debian 12
   bench partitions [--dir DIR]    what 10,000 idle partitions cost three brokers
   bench zookeeper [--alone]       costs, failover and a million znodes, beside Apache ZooKeeper or
                                   alone
@@ -61,6 +63,13 @@ cmd_bench() {
     build_program
     [[ $1 != fidelity || " $* " == *" --recorded "* ]] || "$ROOT/tests/clients/install_newest.sh"
     PYTHONPATH=$ROOT/tests exec "$PYTHON" -B -m "${modules[$1]}" \
+      --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
+  fi
+  if [[ $1 == image ]]; then
+    need "${IMAGE_TEST_PACKAGES[@]}" default-jdk-headless maven
+    with_app
+    build_program
+    PYTHONPATH=$ROOT/tests exec "$PYTHON" -B -m containers.bench \
       --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
   fi
   if [[ ${1:-} == shrink ]]; then

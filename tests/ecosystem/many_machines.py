@@ -168,7 +168,6 @@ def kubernetes(program, folder):
     Process(
         folder / "validate", [validate, "--strict", "-k", KUBERNETES, EXAMPLES / "kubernetes.yaml"]
     ).result()
-    # The arguments go to the entry point of packaging/Containerfile, which is the program.
     listed = (EXAMPLES / "kubernetes.yaml").read_text().partition("args: [")[2].partition("]")[0]
     words = [word.strip(' "').replace("$(JOB_COMPLETION_INDEX)", "0") for word in listed.split(",")]
     Process(folder / "first-pod", [program, *words, "--runs", 8]).result()

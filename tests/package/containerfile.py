@@ -12,7 +12,8 @@ import shutil
 @dataclasses.dataclass
 class Image:
     user: str = "0:0"
-    entrypoint: list = dataclasses.field(default_factory=list)
+    workdir: str = "/"
+    variables: list = dataclasses.field(default_factory=list)
     cmd: list = dataclasses.field(default_factory=list)
     volume: str = ""
     port: int = 0
@@ -35,7 +36,8 @@ def build(text, context, root):
             sources = list(context.glob(pattern))
             assert sources, f"COPY: {context} has no {pattern}"
             for source in sources:
-                shutil.copy(source, root.path / destination.lstrip("/"))
+                copy = shutil.copytree if source.is_dir() else shutil.copy
+                copy(source, root.path / destination.lstrip("/"))
         elif instruction == "RUN":
             assert image.user == "0:0", "RUN after USER is not supported"
             root.shell(argument)
@@ -45,8 +47,12 @@ def build(text, context, root):
             image.volume = argument
         elif instruction == "EXPOSE":
             image.port = int(argument)
-        elif instruction in ("ENTRYPOINT", "CMD"):
-            setattr(image, instruction.lower(), json.loads(argument))
+        elif instruction == "ENV":
+            image.variables.append(argument)
+        elif instruction == "WORKDIR":
+            image.workdir = argument
+        elif instruction == "CMD":
+            image.cmd = json.loads(argument)
         else:
             raise AssertionError(f"{instruction} is not supported")
     return image

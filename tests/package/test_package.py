@@ -310,11 +310,12 @@ class Containerfile(unittest.TestCase):
         with root.started(
             "--read-only",
             f"--bind={volume}:{image.volume}",
+            f"--chdir={image.workdir}",
+            *(f"--setenv={variable}" for variable in image.variables),
             "setpriv",
             f"--reuid={user}",
             f"--regid={group}",
             "--clear-groups",
-            *image.entrypoint,
             *image.cmd,
         ) as container:
             pid = container.first_process("faultline")
@@ -322,7 +323,7 @@ class Containerfile(unittest.TestCase):
                 "the broker",
                 lambda: (
                     container.process.poll() is not None
-                    or " ready on " in container.log.read_text()
+                    or "broker 1 ready on " in container.log.read_text()
                 ),
             )
             self.assertIsNone(container.process.poll(), container.log.read_text())
