@@ -82,7 +82,7 @@ def base_root(package):
     """Stands for debian:12. The image is built without a network, so this root already has the
     Debian packages that the Containerfile would download."""
     depends = run("dpkg-deb", "--field", package, "Depends")
-    names = " ".join([*re.findall(r"(?:^|, )([^\s,]+)", depends), "netcat-openbsd"])
+    names = " ".join([*re.findall(r"(?:^|, )([^\s,]+)", depends), "netcat-openbsd", "tini"])
     minimal = minimal_root()
 
     def make(root):

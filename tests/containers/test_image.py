@@ -141,3 +141,10 @@ def test_three_brokers_in_one_container_take_each_fault(engine):
 def test_testcontainers_passes_a_record(engine, case):
     language, *arguments = case.split("-")
     assert engine.run(*getattr(modules, language)(), *arguments).split()[-1] == "hello"
+
+
+def test_it_stops_while_its_scripts_still_run(engine):
+    engine.podman("run", "--detach", "--name=kafka", "--env=HOSTNAME_COMMAND=sleep 60", IMAGE)
+    engine.podman("exec", "kafka", "true")
+    engine.podman("stop", "kafka")
+    assert engine.inspect("kafka")["State"]["ExitCode"] == 143  # SIGKILL would be 137.

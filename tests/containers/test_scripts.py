@@ -84,6 +84,19 @@ def test_a_topic_is_created_changed_and_deleted(broker):
     broker.tool("kafka-topics --describe --topic a", status=1)
 
 
+def test_an_empty_name_deletes_no_topic(broker):
+    broker.tool("kafka-topics --create --topic kept")
+    broker.tool("kafka-topics --delete --if-exists --topic ''")
+    assert "kept" in broker.tool("kafka-topics --list").split()
+
+
+def test_true_may_have_capitals(broker):
+    broker.tool("kafka-console-producer --topic d --property parse.key=True", input="k\tv\n")
+    keys = "--property print.key=TRUE --property key.separator=:"
+    consume = "kafka-console-consumer --topic d --from-beginning --max-messages 1"
+    assert broker.tool(f"{consume} {keys}") == "k:v\n"
+
+
 def test_the_console_tools_pass_a_record_with_a_key(broker):
     keys = "--property parse.key=true --property key.separator=:"
     broker.tool(f"kafka-console-producer --topic b {keys}", input="k:v\n")
