@@ -132,8 +132,8 @@ Result<Endpoint> BrokerRegistry::choose_quorum_address(const founding::Roster& r
   // Brokers that share a machine have different ports, and so try different ones here.
   constexpr int ports_begin = 12'000, ports = 1'000;
   for (int i = 0; i < ports; ++i) {
-    const Endpoint address{
-        host, static_cast<std::uint16_t>(ports_begin + (first.bound.port + i) % ports)};
+    Endpoint address{host,
+                     static_cast<std::uint16_t>(ports_begin + (first.bound.port + i) % ports)};
     const bool is_taken =
         std::ranges::count(roster.brokers, address, &founding::Roster::Entry::quorum_address) > 0 ||
         std::ranges::any_of(listeners,

@@ -16,7 +16,7 @@ namespace {
 std::string own_key_file(const std::string& directory) { return key_file_in(directory) + ".own"; }
 
 Result<ClusterKey> make_own_key(const std::string& directory) {
-  const Result<ClusterKey> present = read_key_file(key_file_in(directory));
+  Result<ClusterKey> present = read_key_file(key_file_in(directory));
   if (present || present.error() != Errc::not_found) return present;
   const ClusterKey key = sample_key();
   TRY(write_key_file(own_key_file(directory), key));
