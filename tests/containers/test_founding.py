@@ -131,6 +131,7 @@ def test_voters_found_a_cluster_and_an_emptied_one_gets_its_vote_back(nodes):
 
     nodes.kill(1, empty=True)
     nodes.start_static(1, (1, 2, 3))
+    nodes.wait_for(" ready on ", 1)
     nodes.wait_until_healthy(2, brokers=3)
     assert "unprotected" in nodes.call(2, "health").text
     nodes.kill(2)
@@ -207,6 +208,8 @@ def test_brokers_of_one_zookeeper_survive_the_loss_of_the_first(nodes):
     nodes.wait_for("broker 1001 ready", 1)
     for node in 2, 3:
         nodes.start_registered(node, -1)
+    # A `health` that begins earlier may still see the quorum of a cluster of one.
+    nodes.wait_for(" ready on ", 2, 3)
     nodes.wait_until_healthy(1, brokers=3)
     nodes.write(1, replicas=3)
     nodes.kill(1)
