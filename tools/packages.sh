@@ -67,12 +67,12 @@ local_names() {
 }
 
 # Prints those of the packages given that are not installed. One dpkg-query checks all of them, in
-# about 20 ms.
+# about 20 ms. One may provide another: NodeSource's nodejs has npm, and conflicts with Debian's.
 missing_packages() {
   local names installed package
   mapfile -t names < <(local_names "$@")
-  installed=$(dpkg-query -W -f '${db:Status-Status} ${Package}\n' "${names[@]}" 2>/dev/null |
-    sed -n 's/^installed //p') || true
+  installed=$(dpkg-query -W -f '${db:Status-Status} ${Package} ${Provides}\n' "${names[@]}" \
+    2>/dev/null | sed -n 's/^installed //p' | tr -s ', ' '\n') || true
   for package in "${names[@]}"; do
     grep -qxF -- "$package" <<<"$installed" || printf '%s\n' "$package"
   done

@@ -54,8 +54,11 @@ def day_number():
 def is_due(item):
     """Tests with the same `day` take their turn together, and can share an expensive set-up."""
     mark = item.get_closest_marker("nightly")
-    if mark is None or item.config.getoption("tier") == "all":
+    if item.config.getoption("tier") != "nightly":
         return True
+    if tier_of(item) != "nightly":
+        return False  # CI has run it on the same sources.
+
     turn = mark.kwargs.get("day", zlib.crc32(item.nodeid.encode()))
     return (day_number() - turn) % mark.kwargs.get("every", 1) == 0
 
