@@ -14,7 +14,14 @@ import tomllib
 from pathlib import Path
 
 from published.install import HOME, NEWEST, Release, Unavailable, install
-from published.scoring import has_alarm, has_ended, matching_warnings, outcome_of, shows_symptom
+from published.scoring import (
+    check_witness,
+    has_alarm,
+    has_ended,
+    matching_warnings,
+    outcome_of,
+    shows_symptom,
+)
 
 # Each table has a file, and options of `app` for all its rows. An application is tested with the
 # default faults, as its users would test it.
@@ -22,7 +29,10 @@ TABLES = {
     "clients": ("rows.toml", ["--fatal-faults"]),
     "applications": ("applications.toml", []),
     "blind": ("blind.toml", []),
+    "storms": ("storms.toml", []),
 }
+BLIND_TITLES = {"blind": "The blind sample", "storms": "The second blind sample"}
+SIDES = ("affected", "fixed")
 RESULTS = HOME / "results"
 BUDGET_SECONDS = 300
 NEWEST_SECONDS = 600
@@ -49,7 +59,7 @@ def names_of(row):
 
 
 def is_blind(row):
-    return row["table"] == "blind"
+    return row["table"] in BLIND_TITLES
 
 
 def seconds(text):
@@ -72,18 +82,24 @@ def release_of(row, side):
         library["sources"],
         companions,
         "" if newest else row.get("python", ""),
-        "blind-" if is_blind(row) else "",
+        f"{row['table']}-" if is_blind(row) else "",
     )
 
 
-def stored_result(row, side):
-    path = RESULTS / row["id"] / side / "result.json"
+def folder_of(row, side, mode):
+    """A mode is "default" or "thorough" for a search, or "witness"."""
+    return RESULTS / row["id"] / f"{side}-{mode}"
+
+
+def stored_result(row, side, mode):
+    path = folder_of(row, side, mode) / "result.json"
     return json.loads(path.read_text()) if path.exists() else {}
 
 
-def run_app(command, directory, folder, timeout):
-    """Returns the JSON of `app` with its exit status. If there is no JSON, the member `error` gives
-    the reason."""
+def run_faultline(command, directory, folder, timeout):
+    """Returns the JSON of `app` or `run` with its exit status. If there is no JSON, the member
+    `error` gives the reason."""
+    folder.mkdir(parents=True, exist_ok=True)
     with open(folder / "stdout.json", "w") as stdout, open(folder / "stderr.txt", "w") as stderr:
         process = subprocess.Popen(
             command, cwd=directory, stdin=subprocess.DEVNULL, stdout=stdout, stderr=stderr
@@ -108,12 +124,13 @@ def run_app(command, directory, folder, timeout):
         report = json.loads((folder / "stdout.json").read_text())
     except ValueError:
         report = {}
-    if "verdict" not in report:
+    if "verdict" not in report and "seeds" not in report:
         error = (
             error
             or f"exit status {status}, see {(folder / 'stderr.txt').relative_to(HOME.parents[1])}"
         )
-    return report | {"status": status, "error": error}
+    repeat = f"cd {shlex.quote(str(directory))} && {shlex.join(command)}"
+    return report | {"status": status, "error": error, "repeat": repeat}
 
 
 def budget_of(row, side, options):
@@ -137,11 +154,11 @@ def measure(row, side, options):
     if options.install_only:
         return {}
     if is_blind(row) and side == "fixed" and not options.only:
-        if not shows_symptom(row, stored_result(row, "affected")):
+        if not shows_symptom(row, stored_result(row, "affected", options.mode)):
             return {}
     *launcher, program = installed["command"]
     arguments = [
-        *(["--thorough"] if options.thorough and not is_blind(row) else []),
+        *(["--thorough"] if options.mode == "thorough" else []),
         *shlex.split(row["options"]),
         "--",
         *launcher,
@@ -149,7 +166,7 @@ def measure(row, side, options):
         *row.get("arguments", []),
     ]
     test = [installed["fingerprint"], *arguments]
-    stored = stored_result(row, side)
+    stored = stored_result(row, side, options.mode)
     if (
         not options.again
         and stored.get("test") == test
@@ -157,8 +174,7 @@ def measure(row, side, options):
     ):
         return stored
 
-    folder = RESULTS / row["id"] / side
-    folder.mkdir(parents=True, exist_ok=True)
+    folder = folder_of(row, side, options.mode)
     command = [
         str(options.program.resolve()),
         "app",
@@ -173,15 +189,30 @@ def measure(row, side, options):
     ]
     print(f"{row['id']}, {side}: ", end="", file=sys.stderr, flush=True)
     timeout = budget + OVERTIME_SECONDS if budget else BLIND_SECONDS_MAX
-    result = run_app(command, release.folder, folder, timeout)
-    result |= {
-        "test": test,
-        "budget": budget,
-        "version": installed["version"],
-        "repeat": f"cd {shlex.quote(str(release.folder))} && {shlex.join(command)}",
-    }
+    result = run_faultline(command, release.folder, folder, timeout)
+    result |= {"test": test, "budget": budget, "version": installed["version"]}
     (folder / "result.json").write_text(json.dumps(result, indent=2))
     print(describe(row, side, result), file=sys.stderr)
+    return result
+
+
+def run_witness(row, side, options):
+    """Runs the row's scenario in the folder of the release, unless its result is stored."""
+    release, scenario = release_of(row, side), Path(__file__).resolve().parent / row["witness"]
+    try:
+        test = [install(release)["fingerprint"], scenario.read_text()]
+    except Unavailable as reason:
+        return {"error": f"unavailable: {reason}"}
+    stored = stored_result(row, side, "witness")
+    if not options.again and stored.get("test") == test and not stored["error"]:
+        return stored
+
+    print(f"{row['id']}, {side}: running the witness", file=sys.stderr)
+    folder = folder_of(row, side, "witness")
+    command = [str(options.program.resolve()), "run", str(scenario), "--json", "--no-shrink"]
+    command += ["--jobs", str(options.jobs), "--out", str(folder / "report")]
+    result = run_faultline(command, release.folder, folder, OVERTIME_SECONDS) | {"test": test}
+    (folder / "result.json").write_text(json.dumps(result, indent=2))
     return result
 
 
@@ -213,9 +244,9 @@ def print_table(heading, lines):
         print("| " + " | ".join(cells) + " |")
 
 
-def both_results(row, results):
+def both_results(row, results, mode):
     return [
-        results.get((row["id"], side)) or stored_result(row, side) for side in ("affected", "fixed")
+        results.get((row["id"], side, mode)) or stored_result(row, side, mode) for side in SIDES
     ]
 
 
@@ -223,26 +254,40 @@ def first_cells(row):
     return [row["id"], f"{row['affected']} → {row.get('fixed', 'open')}", f"`{row['options']}`"]
 
 
-def print_blind(rows, results):
-    lines, outcomes = [], []
-    for row in rows:
-        affected, fixed = both_results(row, results)
-        outcomes.append(outcome_of(row, affected, fixed))
-        sides = [describe(row, "affected", affected), describe(row, "fixed", fixed)]
-        lines.append([*first_cells(row), outcomes[-1], *sides, row.get("miss", "")])
-    print(
-        f"{outcomes.count('found')} of {len(rows)} bugs were found, and {outcomes.count('warned')} "
-        f"more caused a warning. {outcomes.count('undecided')} are undecided.\n"
+def describe_rate(outcomes):
+    return (
+        f"{outcomes.count('found')} of {len(outcomes)} found, {outcomes.count('warned')} more with "
+        f"a warning, {outcomes.count('undecided')} undecided"
     )
+
+
+def print_blind(rows, results, witnesses):
+    """Prints both kinds of search side by side, whichever of them this call has made."""
+    lines = {row["id"]: first_cells(row) for row in rows}
+    witnessed = [name for name in lines if witnesses.get(name) == "valid"]
+    for mode in ("default", "thorough"):
+        outcomes = {}
+        for row in rows:
+            pair = both_results(row, results, mode)
+            outcomes[row["id"]] = outcome_of(row, *pair)
+            sides = [f"{side}: {describe(row, side, one)}" for side, one in zip(SIDES, pair) if one]
+            lines[row["id"]].append("; ".join([outcomes[row["id"]], *sides]))
+        print(f"- {mode}, all bugs: {describe_rate(list(outcomes.values()))}")
+        if witnessed:
+            rate = describe_rate([outcomes[name] for name in witnessed])
+            print(f"- {mode}, bugs with a witness: {rate}")
+
+    print()
     print_table(
-        ["bug", "versions", "options", "outcome", "affected", "fixed", "reason for a miss"], lines
+        ["bug", "versions", "options", "default", "thorough", "witness", "reason for a miss"],
+        [[*lines[row["id"]], witnesses.get(row["id"], ""), row.get("miss", "")] for row in rows],
     )
 
 
-def print_bugs(rows, results):
+def print_bugs(rows, results, mode):
     lines, found, alarms, fixed_run = [], 0, 0, 0
     for row in rows:
-        affected, fixed = both_results(row, results)
+        affected, fixed = both_results(row, results, mode)
         found += has_alarm(row, affected)
         alarms += has_alarm(row, fixed)
         fixed_run += "verdict" in fixed
@@ -264,8 +309,8 @@ def print_bugs(rows, results):
     )
 
 
-def print_newest(rows, results):
-    pairs = [(row, results[row["id"], NEWEST]) for row in rows]
+def print_newest(rows, results, mode):
+    pairs = [(row, results[row["id"], NEWEST, mode]) for row in rows]
     print_table(
         ["program of", "newest release", "options", "result"],
         [
@@ -300,15 +345,20 @@ def main(arguments):
         default=os.cpu_count(),
         help="workers of each search; default: one for each core",
     )
-    parser.add_argument("--thorough", action="store_true", help="pass --thorough to `app`")
+    parser.add_argument(
+        "--thorough",
+        dest="mode",
+        action="store_const",
+        const="thorough",
+        default="default",
+        help="pass --thorough to `app`",
+    )
     parser.add_argument("--again", action="store_true", help="do not use stored results")
     parser.add_argument(
         "--install-only", action="store_true", help="install and compile, but run nothing"
     )
     choice = parser.add_mutually_exclusive_group()
-    choice.add_argument(
-        "--only", choices=("affected", "fixed"), help="run only this version of each row"
-    )
+    choice.add_argument("--only", choices=SIDES, help="run only this version of each row")
     choice.add_argument(
         "--newest",
         action="store_true",
@@ -326,26 +376,29 @@ def main(arguments):
         rows = [row for row in rows if row["table"] == "clients"]
         if not rows:
             parser.error("--newest runs only the rows of clients")
-    sides = (
-        [NEWEST] if options.newest else [options.only] if options.only else ["affected", "fixed"]
-    )
+    sides = [NEWEST] if options.newest else [options.only] if options.only else SIDES
     try:
         results = {
-            (row["id"], side): measure(row, side, options)
+            (row["id"], side, options.mode): measure(row, side, options)
             for row in rows
             for side in sides
             if side == NEWEST or side in row
         }
+        if options.install_only:
+            return 1 if any(results.values()) else 0
+        witnesses = {
+            row["id"]: check_witness(row, *(run_witness(row, side, options) for side in SIDES))
+            for row in rows
+            if "witness" in row and not options.only
+        }
     except KeyboardInterrupt:
         return INTERRUPTED
-    if options.install_only:
-        return 1 if any(results.values()) else 0
     for table in TABLES:
         if selected := [row for row in rows if row["table"] == table]:
-            if table == "blind":
-                print("\n## The blind sample\n")
-                print_blind(selected, results)
+            if table in BLIND_TITLES:
+                print(f"\n## {BLIND_TITLES[table]}\n")
+                print_blind(selected, results, witnesses)
             else:
                 print(f"\n## Bugs of {table}\n")
-                (print_newest if options.newest else print_bugs)(selected, results)
+                (print_newest if options.newest else print_bugs)(selected, results, options.mode)
     return 0

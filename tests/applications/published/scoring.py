@@ -44,3 +44,23 @@ def outcome_of(row, affected, fixed):
     return (
         "warned" if matching_warnings(row, affected) - matching_warnings(row, fixed) else "missed"
     )
+
+
+def check_witness(row, affected, fixed):
+    """Takes the results of `run` with both releases. Returns "valid", or why the scenario is no
+    witness."""
+    if error := affected["error"] or fixed["error"]:
+        return error
+    failures = [
+        {"failure": {"rule": finding["anomaly"], "text": finding["text"]}}
+        for seed in affected["seeds"]
+        for finding in seed["findings"]
+        if finding["failure"]
+    ]
+    if not any(has_alarm(row, failure) for failure in failures):
+        return "the affected version does not raise the alarm"
+    # With `expect` in the scenario, a run that fails has the status 0.
+    has_failed = any(finding["failure"] for seed in fixed["seeds"] for finding in seed["findings"])
+    if has_failed or fixed["status"] != 0:
+        return "the fixed version does not pass"
+    return "valid"
