@@ -34,8 +34,8 @@ void list_fields(const JsonFields& field, WitnessSpan& it) {
 }
 
 void list_fields(const JsonFields& field, RunOutcome& it) {
-  field("failed", it.failed)("hash", it.hash)("reasons", it.reasons)("crash", it.crash)("impact",
-                                                                                        it.impact);
+  field("failed", it.failed)("hash", it.hash)("reasons", it.reasons)("crash", it.crash);
+  field("impact", it.impact)("unfired", it.unfired);
 }
 
 void list_fields(const JsonFields& field, TracedRequest& it) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "base/suggest.h"
@@ -74,7 +75,14 @@ RunOutcome outcome_of(const harness::RunResult& result) {
 }
 
 RunOutcome outcome_of_run(const harness::Scenario& scenario, std::uint64_t seed) {
-  return outcome_of(harness::run_scenario(scenario, seed));
+  std::set<std::string> injected;
+  const auto note = [&](const FaultSpec& fault, const std::string&) { injected.insert(fault.id); };
+  RunOutcome outcome = outcome_of(harness::run_scenario(scenario, seed, {.on_injection = note}));
+  for (std::size_t index = 0; index < scenario.faults.size(); ++index) {
+    const std::string& id = scenario.faults[index].id;
+    if (!id.empty() && !injected.contains(id)) outcome.unfired.push_back(index);
+  }
+  return outcome;
 }
 
 RunOutcome outcome_of_crash(std::string how) {

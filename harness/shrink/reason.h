@@ -40,6 +40,9 @@ struct RunOutcome {
   std::vector<Reason> reasons{};  // The reasons of the run's findings, each listed once.
   std::string crash{};  // How the run's process died. After a crash, no other rule is listed.
   checkers::Impact impact{};
+  /// The faults that have an id and were never injected, as indices into the scenario's faults.
+  /// Only outcome_of_run() sets it.
+  std::vector<std::size_t> unfired{};
 
   bool has(std::string_view rule) const;
 };

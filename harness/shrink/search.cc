@@ -7,6 +7,7 @@
 
 #include "base/random.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/shrink/coarse.h"
 #include "harness/shrink/parts.h"
 #include "harness/shrink/times.h"
 #include "harness/shrink/walk.h"
@@ -59,12 +60,16 @@ class Search {
   }
 
   Smallest run() && {
+    begin_stage("groups of faults", 1);
+    remove_faults_coarsely(first_, options_.unfired, std::bind_front(&Search::step, this));
+    options_.on_coarse_end();
+
     end_sooner();
     begin_later();
     leave_out_faults();
     walk();
     make_smaller();
-    while (!options_.stop()) {
+    while (best_.tries < options_.max_tries && !options_.stop()) {
       const std::uint64_t needed = needed_tries();
       if (needed <= best_.tries) break;
       best_.tries = needed;

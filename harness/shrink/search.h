@@ -4,7 +4,7 @@
 //
 // The search removes chunks of a scenario's parts as long as the scenario still fails, starting
 // with large chunks and ending with single parts. The result is 1-minimal: no single part can be
-// removed. It need not be the smallest possible.
+// removed. It need not be the smallest possible. The cheap passes of coarse.h come first.
 //
 // Removing a part changes the timing of everything else, so a rare failure may disappear although
 // its cause remains. Each smaller scenario is therefore run with several seeds, and the search
@@ -37,6 +37,9 @@ struct SearchOptions {
   /// Returns whether a smaller scenario fails for the original cause. The search continues with it
   /// only if so.
   std::function<bool(const Candidate& smaller)> same_cause = [](const Candidate&) { return true; };
+  std::vector<std::size_t> unfired{};  // See RunOutcome.
+  /// Called once, when the passes of coarse.h have ended.
+  std::function<void()> on_coarse_end = [] {};
 };
 
 /// Runs the candidates, which are all valid scenarios. Returns: the index of the first that fails

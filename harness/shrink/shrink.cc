@@ -1,12 +1,15 @@
 #include "harness/shrink/shrink.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <span>
 #include <utility>
 
+#include "base/random.h"
 #include "harness/run/run.h"
 #include "harness/scenario/sampling.h"
+#include "harness/scenario/scenario_file.h"
 #include "harness/shrink/needs.h"
 #include "harness/shrink/search.h"
 
@@ -18,16 +21,15 @@ class ShrinkRuns {
  public:
   explicit ShrinkRuns(const ShrinkOptions& options) : options_(options) {}
 
-  /// Returns all failures of a run. Errors: cancelled; resource_exhausted if no process could be
-  /// started.
-  Result<RunOutcome> failures_of(const Candidate& run, bool twice,
-                                 const std::function<bool()>& stop) {
+  /// Returns all failures of the original run. Errors: cancelled; resource_exhausted if no process
+  /// could be started.
+  Result<RunOutcome> failures_of(const Candidate& run) {
     std::optional<RunOutcome> found;
     run_all(
-        std::span(&run, 1), twice,
-        [&](std::size_t, RunOutcome failures) { found = std::move(failures); }, stop);
-    if (found) return *std::move(found);
-    if (stop()) return Error(Errc::cancelled, "stopped before the first run had ended");
+        std::span(&run, 1), /*twice=*/true,
+        [&](std::size_t, RunOutcome failures) { found = std::move(failures); }, options_.stop);
+    if (found) return failed_[key_of(run)] = *std::move(found);
+    if (options_.stop()) return Error(Errc::cancelled, "stopped before the first run had ended");
     return Error(Errc::resource_exhausted, "no process could be started");
   }
 
@@ -37,6 +39,14 @@ class ShrinkRuns {
     progress_.rule = signature_.rule;
   }
 
+  /// Requires: the run was made, and has failed.
+  const RunOutcome& outcome_of_failed(const Candidate& run) const {
+    return failed_.at(key_of(run));
+  }
+
+  void heed_time() { heeds_time_ = true; }
+  bool must_stop() const { return options_.stop() || (heeds_time_ && options_.is_out_of_time()); }
+
   bool fails(const harness::Scenario& scenario, std::uint64_t seed) {
     const Candidate candidate{&scenario, seed};
     return first_failing(std::span(&candidate, 1)).has_value();
@@ -45,21 +55,28 @@ class ShrinkRuns {
   // Runs the candidates in parallel, and returns the lowest index that fails with the wanted
   // signature.
   std::optional<std::size_t> first_failing(std::span<const Candidate> candidates) {
+    if (must_stop()) return std::nullopt;
+    if (!candidates.empty() && failed_.contains(key_of(candidates.front()))) return 0;
+
     std::optional<std::size_t> failing;
+    RunOutcome of_failing;
     std::vector<bool> ended(candidates.size());
     std::size_t settled = 0;  // All candidates before this index have ended.
     const auto take = [&](std::size_t index, const RunOutcome& failures) {
       ended[index] = true;
       while (settled < ended.size() && ended[settled]) ++settled;
-      if (signature_.matches(failures) && (!failing || index < *failing)) failing = index;
+      if (!signature_.matches(failures) || (failing && index > *failing)) return;
+      failing = index;
+      of_failing = failures;
     };
-    const auto enough = [&] { return options_.stop() || (failing && settled > *failing); };
+    const auto enough = [&] { return must_stop() || (failing && settled > *failing); };
 
     const std::uint64_t runs_before = progress_.runs;
     run_all(candidates, rule() == failure::not_deterministic, take, enough);
     // Workers may also have run later candidates. Those runs are not counted, because their number
     // varies and the report should be reproducible.
     if (failing) progress_.runs = runs_before + *failing + 1;
+    if (failing) failed_[key_of(candidates[*failing])] = std::move(of_failing);
     return failing;
   }
 
@@ -73,6 +90,10 @@ class ShrinkRuns {
   std::uint64_t count() const { return progress_.runs; }
 
  private:
+  static std::uint64_t key_of(const Candidate& run) {
+    return hash_text(write_scenario(*run.scenario) + std::to_string(run.seed));
+  }
+
   void run_all(std::span<const Candidate> runs, bool twice,
                const std::function<void(std::size_t index, RunOutcome)>& take,
                const std::function<bool()>& enough) {
@@ -95,6 +116,8 @@ class ShrinkRuns {
   const ShrinkOptions& options_;
   Signature signature_;
   ShrinkProgress progress_;
+  std::map<std::uint64_t, RunOutcome> failed_;
+  bool heeds_time_ = false;
 };
 
 // Removes the parts that do not affect the run: the requirements for a meaningful run, and the ids
@@ -140,6 +163,7 @@ harness::Expect expectation_of(const RunOutcome& failures, const std::string& ru
   expect.finding = rule;
   expect.also = failures.failed;
   std::erase(expect.also, rule);
+  std::erase(expect.also, failure::not_deterministic);
   return expect;
 }
 
@@ -161,7 +185,7 @@ Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed,
   ShrinkRuns runs(options);
   harness::Scenario sampled = harness::sample(scenario, seed).scenario;
   sampled.expect = {};
-  const RunOutcome failures = TRY(runs.failures_of({&sampled, seed}, true, options.stop));
+  const RunOutcome failures = TRY(runs.failures_of({&sampled, seed}));
   runs.look_for(TRY(signature_of(failures, scenario.expect, options.rule)));
 
   const harness::Scenario tidy = tidied(sampled);
@@ -169,7 +193,7 @@ Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed,
   const std::vector<Fix> fixes = fixes_of(sampled, seed, runs);
   const auto same_cause = [&](const Candidate& smaller) {
     const auto helps = [&](Fix fix) { return !runs.fails(fix(*smaller.scenario), smaller.seed); };
-    return std::ranges::all_of(fixes, helps) && !options.stop();
+    return std::ranges::all_of(fixes, helps) && !runs.must_stop();
   };
 
   Smallest smallest = find_smallest(
@@ -177,15 +201,13 @@ Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed,
       [&](std::span<const Candidate> candidates) { return runs.first_failing(candidates); },
       {.max_tries = options.max_tries,
        .rule = runs.rule(),
-       .stop = options.stop,
+       .stop = [&] { return runs.must_stop(); },
        .on_search = [&](const harness::Scenario& smaller,
                         std::string_view what) { runs.show(smaller, what); },
-       .same_cause = same_cause});
-
-  // Runs the result again, because the search has used other seeds since, and the accompanying
-  // findings differ for each seed. This is a single run, so a signal does not interrupt it.
-  const RunOutcome left =
-      TRY(runs.failures_of({&smallest.scenario, smallest.seed}, false, [] { return false; }));
+       .same_cause = same_cause,
+       .unfired = failures.unfired,
+       .on_coarse_end = [&] { runs.heed_time(); }});
+  const RunOutcome& left = runs.outcome_of_failed({&smallest.scenario, smallest.seed});
 
   Shrunk shrunk;
   shrunk.needs = needs_of(smallest.scenario);

@@ -35,6 +35,9 @@ struct ShrinkOptions {
   std::function<void(const ShrinkProgress&)> on_progress = [](const ShrinkProgress&) {};
   /// If this function returns true, shrinking ends with the smallest scenario so far.
   std::function<bool()> stop = [] { return false; };
+  /// Like `stop`, but it is ignored until the passes of coarse.h have ended. So the number of
+  /// faults that they remove does not depend on the speed of the machine.
+  std::function<bool()> is_out_of_time = [] { return false; };
   /// Called in separate processes, because a run may crash.
   RunScenario run = outcome_of_run;
 };

@@ -66,3 +66,13 @@ TEST_CASE("event log: one line adds an event with the time and the running node"
   CHECK(heard[0].is_about("/lock"));
   CHECK_FALSE(heard[0].is_about({"key", "/lock"}));
 }
+
+TEST_CASE("chain: a program's failure has each of the dozen faults that it needs") {
+  std::vector<RunEvent> events;
+  for (int second = 1; second <= 12; ++second)
+    events.push_back(event_at(second * 1s, "app-0", "reset", {}, RunEvent::Role::fault));
+  Violation violation;
+  violation.at = Time(20s);
+  violation.groups.emplace_back();
+  CHECK(causal_chain(events, violation).size() == 13);
+}

@@ -7,6 +7,7 @@
 #include "base/random.h"
 #include "catch2.h"
 #include "harness/shrink/parts.h"
+#include "harness/shrink/shrink.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/system.h"
 #include "scenarios.h"
@@ -98,7 +99,94 @@ Ids some_of(int faults, RandomStream& random) {
   return ids;
 }
 
+// Returns a scenario with faults of up to five kinds, two of which have several families.
+Scenario storm_with(int faults, RandomStream& random) {
+  constexpr FaultKind kinds[] = {FaultKind::hold_response, FaultKind::hold_request,
+                                 FaultKind::pause, FaultKind::clog, FaultKind::partition};
+  constexpr const char* requests[] = {"Produce", "Fetch", "Metadata", "Heartbeat", "JoinGroup"};
+  const std::uint64_t kind_count = 1 + random.below(std::size(kinds));
+  Scenario scenario = busy(faults);
+  scenario.duration = 200s;
+  for (FaultSpec& fault : scenario.faults) {
+    fault.kind = kinds[random.below(kind_count)];
+    fault.restart_after.reset();
+    fault.lasts = Range<Duration>{1s, 1s};
+    if (holds_message(fault.kind)) fault.request = requests[random.below(std::size(requests))];
+  }
+  REQUIRE(problems_of(scenario).empty());
+  return scenario;
+}
+
+// Shrinks as `app` does on a machine so slow that its time is over at once.
+template <class Fails>
+Shrunk shrunk_without_time(const Scenario& storm, const Ids& unfired, Fails fails) {
+  ShrinkOptions options;
+  options.is_out_of_time = [] { return true; };
+  options.run = [&](const Scenario& scenario, std::uint64_t seed) {
+    RunOutcome outcome;
+    Ids fired;
+    for (std::size_t index = 0; index < scenario.faults.size(); ++index) {
+      // The shrinker removes the ids.
+      const std::string& id =
+          std::ranges::find(storm.faults, scenario.faults[index].at, &FaultSpec::at)->id;
+      if (unfired.contains(id)) outcome.unfired.push_back(index);
+      if (!unfired.contains(id)) fired.insert(id);
+    }
+    if (seed == 1 && fails(fired)) outcome.failed = {"lost-write"};
+    return outcome;
+  };
+  return shrink(storm, 1, options).value();
+}
+
 }  // namespace
+
+TEST_CASE("shrink: a storm shrinks to its four necessary faults, or fewer, within 100 runs") {
+  for (std::uint64_t example = 0; example < 10; ++example) {
+    INFO("example " << example);
+    RandomStream random = RandomSource(example).stream("storm");
+    const Scenario storm = storm_with(example == 0 ? 150 : 70, random);
+    Ids needed;
+    while (needed.size() < 4 - example / 4)
+      needed.insert(std::to_string(random.below(storm.faults.size())));
+    Ids unfired = example % 2 == 0 ? Ids() : some_of(70, random);
+    for (const std::string& id : needed) unfired.erase(id);
+
+    const Shrunk shrunk = shrunk_without_time(
+        storm, unfired, [&](const Ids& fired) { return std::ranges::includes(fired, needed); });
+    CHECK(shrunk.scenario.faults.size() == needed.size());
+    CHECK(shrunk.runs <= 20 * needed.size());
+  }
+}
+
+TEST_CASE("shrink: the faults that never fired are removed in one run") {
+  RandomStream random = RandomSource(1).stream("storm");
+  const Scenario storm = storm_with(70, random);
+  Ids unfired = ids_of(storm);
+  unfired.erase("33");
+  const Shrunk shrunk =
+      shrunk_without_time(storm, unfired, [](const Ids& fired) { return !fired.empty(); });
+  CHECK(shrunk.scenario.faults.size() == 1);
+  CHECK(shrunk.runs == 3);  // The others are the original run, with and without its ids.
+}
+
+TEST_CASE("shrink: a failure that needs many faults takes at most 100 runs beyond its time") {
+  RandomStream random = RandomSource(1).stream("storm");
+  const Scenario storm = storm_with(70, random);
+  for (const std::size_t needed : {12U, 70U}) {
+    const Shrunk shrunk =
+        shrunk_without_time(storm, {}, [&](const Ids& fired) { return fired.size() >= needed; });
+    CHECK(shrunk.scenario.faults.size() == needed);
+    CHECK(shrunk.runs <= 100);
+  }
+}
+
+TEST_CASE("shrink: a run reports the faults that it has not injected") {
+  Scenario scenario = busy(2);
+  scenario.duration = 2s;
+  scenario.faults[1].kind = FaultKind::hold_request;
+  scenario.faults[1].request = "DeleteTopics";
+  CHECK(outcome_of_run(scenario, 1).unfired == std::vector<std::size_t>{1});
+}
 
 TEST_CASE("shrink: the result still fails, and no part of it can be removed") {
   for (std::uint64_t example = 1; example <= 25; ++example) {
