@@ -28,4 +28,4 @@ application_part(queues app_io app_check ALONE queues/queue_client.cc)
 
 faultline_component(application COLD
   DEPS app_run app_queues app_search
-  PRIVATE_LIBS fmt::fmt re2::re2)
+  PRIVATE_LIBS fmt::fmt re2::re2 nlohmann_json::nlohmann_json)

@@ -8,6 +8,7 @@
 #include "app/explain/rules.h"
 #include "app/plan/planned_run.h"
 #include "app/prepare.h"
+#include "app/stack_trace.h"
 #include "sim/process/copies.h"
 
 namespace faultline::harness {
@@ -17,14 +18,25 @@ namespace {
 std::vector<AppFinding> findings_of(const RunResult& run, const AppRunResult& own) {
   std::vector<AppFinding> findings;
   for (const checkers::Finding& finding : run.findings) {
-    const auto typed = std::ranges::find(own.findings, finding.anomaly, &AppFinding::rule);
-    if (typed != own.findings.end()) {
-      findings.push_back(*typed);
+    const auto has_rule = [&](const AppFinding& one) { return one.rule == finding.anomaly; };
+    if (std::ranges::any_of(findings, has_rule)) continue;
+    if (std::ranges::any_of(own.findings, has_rule)) {
+      std::ranges::copy_if(own.findings, std::back_inserter(findings), has_rule);
     } else if (finding.anomaly != program_rules::not_run) {
       findings.push_back({finding.anomaly, to_text(finding.sentence)});
     }
   }
   return findings;
+}
+
+void add_fault_kind(std::span<AppFinding> findings, FaultKind kind) {
+  for (AppFinding& finding : findings) {
+    for (FailureId& id : finding.ids) id.faults.emplace(info_of(kind).name);
+  }
+}
+
+std::string threads_of_stall(const Scenario& scenario, std::uint64_t seed) {
+  return dump_stall(sample(scenario, seed).scenario, seed, 1, [] { return false; }).stall_signature;
 }
 
 /// Adds what the search learns from one application, in the whole run or in one turn.
@@ -63,6 +75,19 @@ void add_lessons(AppRunResult& result, const TracedApp& application,
       result.took_shortcut || !trace.rests.empty() || has_shared_restart || turn != nullptr;
 }
 
+void add_errors_of_server(ProvokedRow& row, const RequestKind& kind, const WireTrace& wire) {
+  for (const ServerCall& call : wire.calls) {
+    if (call.server == row.server && call.server_kind != nullptr)
+      row.server_kind = call.server_kind->name;
+  }
+  for (const auto& [key, possible] : wire.possible_errors) {
+    const auto& [server, error, probe] = key;
+    if (server == row.server && (probe.empty() || probe == kind.before.name) &&
+        (possible.rows.contains(row.name) || possible.rows.contains("")))
+      row.errors.emplace_back(error);
+  }
+}
+
 /// Adds the rows that the baseline lacks, and that have a request in this period after a fault.
 void add_provoked(AppRunResult& result, const TracedApp& application, Period period) {
   const auto& [trace, expectation] = application;
@@ -77,7 +102,9 @@ void add_provoked(AppRunResult& result, const TracedApp& application, Period per
       found.probes.emplace_back(Moment{row.kind, is_after}.probe().name);
       found.delay = trace.skipped.between(period.from, *first).count();
     }
-    if (!found.probes.empty()) result.provoked.push_back(std::move(found));
+    if (found.probes.empty()) continue;
+    add_errors_of_server(found, *row.kind, trace);
+    result.provoked.push_back(std::move(found));
   }
 }
 
@@ -176,6 +203,7 @@ CheckedRun run_and_check(const Scenario& scenario, std::uint64_t seed, const Kep
     if (!injected.contains(fault.id)) continue;
     const std::int64_t at = (injected.at(fault.id) - run.set_up_time).count();
     result.injected[fault.id] = at;
+    add_fault_kind(result.findings, fault.kind);
     if (!std::cmp_less(fault.turn, checked.turns.size())) continue;
 
     TurnResult& turn = checked.turns[static_cast<std::size_t>(fault.turn)];
@@ -211,9 +239,10 @@ SearchRunner real_runner() {
     if (!prepared) return Error(Errc::unsupported, prepared.error().text);
     return &prepared->baselines.back();
   };
-  return {run_and_check,  check_repetition,
-          baseline,       [] { sim::process::use_copies(false); },
-          run_in_workers, [](const std::string& message) { tell_pool(message); }};
+  return {run_and_check,   check_repetition,
+          baseline,        [] { sim::process::use_copies(false); },
+          run_in_workers,  [](const std::string& message) { tell_pool(message); },
+          threads_of_stall};
 }
 
 }  // namespace faultline::harness

@@ -2,6 +2,7 @@
 // applications' requests in all protocols.
 #include "harness/why/explainer.h"
 #include <algorithm>
+#include "app/explain/rules.h"
 #include "app/protocols/wire_protocol.h"
 #include "app/stack_trace.h"
 #include "app/system.h"
@@ -139,12 +140,18 @@ class ApplicationExplainer final : public Explainer {
   }
 
   void add_code(std::span<const CodeLeads> leads, const Scenario& sampled, std::uint64_t seed,
-                unsigned jobs, reports::Explanation& explanation) const override {
+                unsigned jobs, const std::function<bool()>& is_interrupted,
+                reports::Explanation& explanation) const override {
     ENSURE(leads.size() == explanation.groups.size());
     for (std::size_t index = 0; index < leads.size(); ++index)
-      find_code(leads[index], sampled, seed, jobs, explanation.groups[index]);
+      find_code(leads[index], sampled, seed, jobs, is_interrupted, explanation.groups[index]);
     explanation.stack = explanation.groups.front().stack;
     explanation.setting = explanation.groups.front().setting;
+    if (explanation.rule != program_rules::stalled) return;
+
+    const StallDump dump = dump_stall(sampled, seed, jobs, is_interrupted);
+    explanation.threads = explanation.groups.front().threads = dump.threads;
+    explanation.groups.front().stall_signature = dump.stall_signature;
   }
 
   DiagramSources add_diagram_sources(RunOptions& options, const Scenario& scenario,

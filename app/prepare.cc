@@ -468,6 +468,7 @@ const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sa
     program.settle_always = program.coalesce_timers = program.share_restarts = false;
     program.input_until.reset();
     program.input_waits.reset();
+    program.input_flows = false;
     program.input_limit.reset();
     program.spare = 0;
     program.keeps_refused = false;

@@ -8,6 +8,7 @@
 
 #include <re2/re2.h>
 #include "app/deployment.h"
+#include "app/dump_replays.h"
 #include "app/explain/requests.h"
 #include "app/explain/settings.h"
 #include "app/explain/thread_dump.h"
@@ -16,7 +17,6 @@
 #include "app/prepare.h"
 #include "app/records/text.h"
 #include "harness/campaign/project_files.h"
-#include "harness/campaign/worker_pool.h"
 
 namespace faultline::harness {
 namespace {
@@ -38,6 +38,8 @@ void replay_with(ThreadDumper& dumper, const Scenario& sampled, std::uint64_t se
                  const OnRunEnd& on_end) {
   RunSetting setting = prepare_applications(sampled)->setting();
   setting.dumper = &dumper;
+  setting.hooks = {std::bind_front(&ThreadDumper::prepare, &dumper),
+                   std::bind_front(&ThreadDumper::take_line, &dumper)};
   run_applications(sample(sampled, seed), setting, {}, on_end);
 }
 
@@ -66,14 +68,9 @@ class DumpReplays {
     bool has_sent_another = false;
   };
 
-  DumpReplays(const CodeLeads& leads, const Scenario& sampled, std::uint64_t seed, unsigned jobs,
+  DumpReplays(const CodeLeads& leads, const Scenario& sampled, std::uint64_t seed, ReplayPool pool,
               const SourceFinder& sources)
-      : leads_(leads),
-        sampled_(sampled),
-        seed_(seed),
-        jobs_(jobs),
-        sources_(sources),
-        builds_(leads.opened_files.begin(), leads.opened_files.end()) {}
+      : leads_(leads), sampled_(sampled), seed_(seed), pool_(std::move(pool)), sources_(sources) {}
 
   /// Returns nothing if the request was not sent again.
   std::optional<Dumps> dumps_at(const TracedRequest& request) const {
@@ -106,36 +103,19 @@ class DumpReplays {
       return found;
     };
 
-    std::istringstream words(in_processes(1, replay).front());
+    std::istringstream words(pool_.run(1, replay).front());
     words >> decisive.node >> decisive.occurrence >> std::ws;
     return std::getline(words, decisive.text) ? std::optional(decisive) : std::nullopt;
   }
 
  private:
-  std::vector<std::string> in_processes(
-      std::uint64_t count, const std::function<std::string(std::uint64_t)>& work) const {
-    std::vector<std::string> results(count);
-    run_in_workers({0, count - 1}, jobs_, work,
-                   {.on_result = [&](std::uint64_t index,
-                                     const std::string& text) { results.at(index) = text; },
-                    .on_crash = [](std::uint64_t, const std::string&) {},
-                    .on_tick = [] {},
-                    .quiet = true});
-    return results;
-  }
-
   std::optional<Dumps> take_dumps(const TracedRequest& request, bool stops_others) const {
-    Scenario scenario = sampled_;
-    std::uint64_t seed = seed_;
-    if (request.role == TracedRequest::Role::usual_write) {
-      scenario.faults.clear();
-      scenario.chaos.families.clear();
-      for (Program& program : programs_of(scenario)) program.input_turns = false;
-      seed = baseline_seed;
-    }
+    const bool is_usual = request.role == TracedRequest::Role::usual_write;
+    const Scenario scenario = is_usual ? as_baseline_replay(sampled_) : sampled_;
+    const std::uint64_t seed = is_usual ? baseline_seed : seed_;
 
     std::vector<std::string> texts =
-        in_processes(request.is_one_way ? 1 : 2, [&](std::uint64_t index) {
+        pool_.run(request.is_one_way ? 1 : 2, [&](std::uint64_t index) {
           return replay_with_dump(request, scenario, seed, {index == 1, stops_others});
         });
     texts.resize(2);
@@ -148,27 +128,14 @@ class DumpReplays {
     std::vector<std::string> lines;
     std::istringstream stream(text.substr(1));
     for (std::string line; std::getline(stream, line);) lines.push_back(line);
-
-    ThreadDump dump = read_thread_dump(lines, [this](const std::string& file, std::uint32_t line) {
-      constexpr std::size_t source_bytes_max = 200;
-      auto found = sources_.find(file, line);
-      if (found) found->second = one_line(found->second, source_bytes_max);
-      return found;
-    });
-    // The hooks of Python and Node have compared their code themselves.
-    disown_stale_frames(dump, [this](const std::string& file) {
-      return RE2::PartialMatch(file, R"(\.(go|java|kt|scala)$)") &&
-             !sources_.is_built_after(file, builds_);
-    });
-    return dump;
+    return read_with_sources(lines, sources_, leads_.opened_files);
   }
 
   const CodeLeads& leads_;
   const Scenario& sampled_;
   const std::uint64_t seed_;
-  const unsigned jobs_;
+  const ReplayPool pool_;
   const SourceFinder& sources_;
-  std::vector<std::string> builds_;  // The files that the program has executed or read.
 };
 
 /// Returns nothing if no replay has come to such a request.
@@ -238,10 +205,10 @@ std::vector<ProjectText> texts_of(const Program& program, const CodeLeads& leads
 }  // namespace
 
 void find_code(const CodeLeads& leads, const Scenario& sampled, std::uint64_t seed, unsigned jobs,
-               reports::CauseGroup& group) {
+               const std::function<bool()>& is_interrupted, reports::CauseGroup& group) {
   const Program& program = *program_named(sampled, leads.application);
   const SourceFinder sources(program.directory, program.command);
-  const DumpReplays replays(leads, sampled, seed, jobs, sources);
+  const DumpReplays replays(leads, sampled, seed, {jobs, is_interrupted}, sources);
   bool is_awaited = false;
   for (const TracedRequest& request : leads.requests) {
     if (request.role == TracedRequest::Role::decisive) {
@@ -257,6 +224,8 @@ void find_code(const CodeLeads& leads, const Scenario& sampled, std::uint64_t se
         group.stack = stack;
     }
   }
+  // A replay that was cut off has shown nothing about the program.
+  if (is_interrupted()) return group.stack.reset();
 
   const ClientSetting* setting = setting_behind(leads.mistake);
   if (setting != nullptr && !(is_awaited && setting->acts_in_background))

@@ -122,6 +122,8 @@ struct CauseGroup {
   std::optional<RecordHistory> history{};
   std::optional<StackTrace> stack{};
   std::optional<StackTrace> setting{};
+  std::vector<StackTrace> threads{};
+  std::string stall_signature{};  // A short text that tells one stall from another, or is empty.
 };
 
 struct Explanation {
@@ -133,6 +135,8 @@ struct Explanation {
   std::optional<StackTrace> stack;
   /// If a setting is the cause: the lines of the project that have it, each without a function.
   std::optional<StackTrace> setting;
+  /// Only a stall has these: the threads that differ from the baseline's, or why there is no dump.
+  std::vector<StackTrace> threads;
   /// Only a program's failure has these. The members above describe the first one.
   std::vector<CauseGroup> groups;
   std::vector<PartExperiment> parts;  // The list is empty if there was no time for experiments.

@@ -197,11 +197,33 @@ std::string stack_text(const char* title, const std::optional<StackTrace>& stack
   return "\n" + wrapped(title, stack->heading) + frames;
 }
 
+// A stall may be inside a library, so the innermost frames are shown even if they are a library's.
+std::string threads_text(std::span<const StackTrace> threads) {
+  constexpr std::size_t threads_max = 4;
+  constexpr std::size_t innermost_frames = 3;
+  constexpr std::size_t frames_max = 6;
+  std::string text;
+  for (const StackTrace& thread : threads.first(std::min(threads.size(), threads_max))) {
+    text += text.empty() ? "\n" + wrapped("Thread dump:", thread.heading) : thread.heading + "\n";
+    std::size_t shown = 0;
+    for (StackFrame frame : thread.frames) {
+      if (shown >= (frame.is_own ? frames_max : innermost_frames)) continue;
+      if (!frame.is_own) frame.file.erase(0, frame.file.rfind('/') + 1);
+      text += "  " + frame_text(frame) + "\n";
+      ++shown;
+    }
+  }
+  if (threads.size() > threads_max)
+    text += fmt::format("The report has {} more.\n", threads.size() - threads_max);
+  return text;
+}
+
 /// `cause` is an Explanation or a CauseGroup.
 std::string lines_and_fix_text(const auto& cause) {
-  const bool has_evidence = cause.history || cause.stack || cause.setting;
+  const bool has_evidence = cause.history || cause.stack || cause.setting || !cause.threads.empty();
   return stack_text("Setting:", cause.setting) + stack_text("Stack trace:", cause.stack) +
-         (has_evidence && !cause.fix.empty() ? "\n" : "") + fix_text(cause.fix);
+         threads_text(cause.threads) + (has_evidence && !cause.fix.empty() ? "\n" : "") +
+         fix_text(cause.fix);
 }
 
 std::string group_heading(const std::vector<CauseGroup>& groups, std::size_t index) {

@@ -126,4 +126,17 @@ SystemVerdict check_system(const SystemTrace& trace, bool is_disturbed) {
   return verdict;
 }
 
+void excuse_unfinished_work(SystemVerdict& verdict, const SystemTrace& trace,
+                            const std::string& reason) {
+  for (const std::string& name : std::exchange(verdict.broken, {})) {
+    if (trace.checks.at(name).is_final) {
+      verdict.broken.push_back(name);
+    } else {
+      verdict.doubts.push_back("the check '" + name + "' failed, but " + reason);
+    }
+  }
+  if (std::exchange(verdict.is_stall, false))
+    verdict.doubts.push_back("a client was not served, but " + reason);
+}
+
 }  // namespace faultline::harness

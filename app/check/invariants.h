@@ -65,4 +65,9 @@ struct SystemVerdict {
 /// `is_disturbed` says that a fault has changed the input, so the user's rules may not apply.
 SystemVerdict check_system(const SystemTrace& trace, bool is_disturbed);
 
+/// Turns the failures that further work could have repaired into doubts. `reason` says why a
+/// service is not to blame if it has left work undone.
+void excuse_unfinished_work(SystemVerdict& verdict, const SystemTrace& trace,
+                            const std::string& reason);
+
 }  // namespace faultline::harness

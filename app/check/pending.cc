@@ -123,6 +123,7 @@ WaitLimits wait_limits_for(const Program& program, const AppTrace* baseline) {
   ClientTimeouts timeouts;
   Duration output_wait{};
   Duration own_wait{};
+  Duration commit_wait{};
   Duration start_time{};
   if (baseline != nullptr) {
     const auto after_input = [&](Time time) {
@@ -133,6 +134,11 @@ WaitLimits wait_limits_for(const Program& program, const AppTrace* baseline) {
     output_wait = std::max(after_input(baseline->last_output()), Duration{});
     own_wait =
         std::max({output_wait, baseline->longest_delay, after_input(baseline->last_progress)});
+    // A baseline may end at its last commit, before that has counted as progress.
+    for (const FedRecord& record : baseline->input) {
+      if (record.first_acknowledged)
+        commit_wait = std::max(commit_wait, after_input(*record.first_acknowledged));
+    }
     Time first_request = baseline->last_output();
     for (const auto& [moment, times] : baseline->moments)
       first_request = std::min(first_request, times.front().at);
@@ -150,7 +156,7 @@ WaitLimits wait_limits_for(const Program& program, const AppTrace* baseline) {
       .settle = std::max(settle, 2 * own_wait + surplus_time),
       .surplus = 2 * output_wait + surplus_time,
       .retry = program.real_time ? real_wait : output_wait + request_timeout + margin,
-      .commit = 2 * own_wait + session + 3 * margin,
+      .commit = 2 * std::max(own_wait, commit_wait) + session + 3 * margin,
       .standstill = own_wait + std::max(session, timeouts.transaction) + request_timeout + margin,
       .stall = own_wait + std::min(longest, client_timeout_max) + 3 * margin,
       .silent_work = own_wait,

@@ -14,11 +14,14 @@ bool commits_unfinished_work(Mistake mistake) {
   return std::ranges::count(all, mistake) > 0;
 }
 
+std::string_view mistake_name(const Fix& fix) {
+  return commits_unfinished_work(fix.mistake) ? "acknowledges-unfinished-work" : fix.id;
+}
+
 bool is_same_cause(const Explanation& one, const Explanation& other) {
   if (one.fix == nullptr || other.fix == nullptr)
     return one.fix == other.fix && one.row == other.row;
-  return one.fix->id == other.fix->id ||
-         (commits_unfinished_work(one.fix->mistake) && commits_unfinished_work(other.fix->mistake));
+  return one.fix->id == other.fix->id || mistake_name(*one.fix) == mistake_name(*other.fix);
 }
 
 RecordGroup* group_with(std::span<RecordGroup> groups, const Explanation& cause) {
@@ -30,7 +33,8 @@ RecordGroup* group_with(std::span<RecordGroup> groups, const Explanation& cause)
 }  // namespace
 
 std::vector<RecordGroup> group_by_cause(std::span<const Explanation> causes,
-                                        std::string_view symptom) {
+                                        std::string_view symptom,
+                                        std::span<const std::string> outputs) {
   std::map<RequestId, const Explanation*> of_request;
   for (const Explanation& cause : causes) {
     if (cause.decisive != nullptr && cause.fix != nullptr)
@@ -38,14 +42,14 @@ std::vector<RecordGroup> group_by_cause(std::span<const Explanation> causes,
   }
 
   std::vector<RecordGroup> groups;
-  for (const Explanation& own : causes) {
+  for (std::size_t index = 0; index < causes.size(); ++index) {
+    const Explanation& own = causes[index];
     const Explanation& cause =
         of_request.contains(own.decisive) ? *of_request.at(own.decisive) : own;
-    if (RecordGroup* known = group_with(groups, cause)) {
-      ++known->records;
-    } else {
-      groups.push_back({cause, 1, symptom});
-    }
+    RecordGroup* group = group_with(groups, cause);
+    if (group == nullptr) group = &groups.emplace_back(RecordGroup{cause, 0, symptom});
+    ++group->records;
+    if (index < outputs.size()) group->outputs.insert(outputs[index]);
   }
 
   std::map<const Fix*, std::size_t> records_of;
@@ -62,6 +66,27 @@ std::vector<RecordGroup> group_by_cause(std::span<const Explanation> causes,
     std::rotate(next, largest, largest + 1);
   }
   return groups;
+}
+
+std::vector<FailureId> ids_of_groups(const FailureId& symptom,
+                                     std::span<const RecordGroup> groups) {
+  std::vector<FailureId> ids;
+  for (std::size_t index = 0; index < groups.size(); ++index) {
+    const RecordGroup& group = groups[index];
+    // A group of another symptom has its own finding.
+    if (group.symptom != groups.front().symptom) continue;
+
+    FailureId id = symptom;
+    id.group = index;
+    if (group.cause.fix != nullptr) {
+      id.mistake = mistake_name(*group.cause.fix);
+    } else {
+      id.history = group.cause.row;
+    }
+    if (group.outputs.empty()) ids.push_back(id);
+    for (const std::string& output : group.outputs) ids.emplace_back(id).output = output;
+  }
+  return ids;
 }
 
 void add_other_mistakes(std::vector<RecordGroup>& groups, std::span<const RecordGroup> others) {

@@ -92,12 +92,27 @@ class VerdictReporter {
     result_.has_settled = result_.has_settled || verdict_.has_settled;
     result_.is_partial = result_.is_partial || difference_.count(Excuse::untraced) > 0;
     if (result_.outcome != AppOutcome::broken && verdict_.outcome != AppOutcome::held)
-      result_.outcome = verdict_.outcome;
+      result_.outcome =
+          has_used_up_attempts_ && !has_failed_ ? AppOutcome::inconclusive : verdict_.outcome;
     if (has_failed_ && run_.keeps_trace())
       add_output_files(run_.result.program, seen_, expectation_, verdict_.difference);
     return has_failed_;
   }
 
+  /// For an application whose input comes from one that has failed, and so is not the baseline's.
+  void report_without_output() {
+    report_assertions();
+    if (!program_.writes.empty() && (verdict_.is_stall || difference_.has_failure()))
+      result_.doubts.push_back(
+          where() +
+          "the output differs too, which may follow from the failure of an earlier service");
+    report_warnings();
+  }
+
+  /// Returns whether later services lack input, although this one is not to blame.
+  bool has_excused_gap() const {
+    return has_used_up_attempts_ || (verdict_.is_stuck && seen_.client.is_stopped_by_library);
+  }
   bool has_request(RequestId request) const { return operation_of_.contains(request); }
 
   /// Reports a finding about the whole system, with the requests and the log of this application.
@@ -157,28 +172,47 @@ class VerdictReporter {
       const Failures& failures, std::string_view symptom,
       const std::function<Explanation(const Mismatch&)>& explain_one) {
     std::vector<Explanation> causes;
+    std::vector<std::string> outputs;
     for (const Mismatch* one : failures) {
       const OutputRecord* record =
           one->kind == Mismatch::Kind::absent ? &*one->expected : one->written;
       causes.push_back(explained(record, explain_one(*one)));
+      outputs.push_back(program_.output(one->record().topic).item);
       if (follower().is_exhausted()) break;
     }
 
-    std::vector<RecordGroup> groups = group_by_cause(causes, symptom);
+    std::vector<RecordGroup> groups = group_by_cause(causes, symptom, outputs);
     for (RecordGroup& group : groups) group.cause = with_kill_at_file(group.cause, seen_);
     if (causes.size() < failures.size())
-      groups.push_back({{"these records were not examined, because there are too many"},
+      groups.push_back({{.text = "these records were not examined, because there are too many",
+                         .row = unexamined_history},
                         failures.size() - causes.size(),
                         symptom});
     return groups;
   }
 
   // The result shows only the first finding of a run, so each has the mistakes of the others too.
+  /// Enough faults use up any limit of attempts, so a storm cannot show that one is too low.
+  void excuse_used_up_attempts() {
+    const auto is_given_up = [](const RecordGroup& group) {
+      const Mistake mistake = group.cause.fix != nullptr ? group.cause.fix->mistake : Mistake::none;
+      return mistake == Mistake::delivery_limit || mistake == Mistake::job_not_retried;
+    };
+    for (WrongRecords& own : std::exchange(wrong_, {})) {
+      const bool is_excused = std::erase_if(own.groups, is_given_up) > 0;
+      has_used_up_attempts_ = has_used_up_attempts_ || is_excused;
+      if (!is_excused || !own.groups.empty()) wrong_.push_back(std::move(own));
+    }
+    if (has_used_up_attempts_)
+      result_.doubts.push_back(where() + "a storm used up all attempts of a message");
+  }
+
   void report_wrong_records() {
     add_missing();
     add_changed();
     add_surplus();
     add_disorder();
+    if (program_.input_flows) excuse_used_up_attempts();
     for (WrongRecords own : wrong_) {
       for (const WrongRecords& other : wrong_) {
         if (std::ranges::count(run_.scenario.tolerate, other.rule) == 0)
@@ -330,10 +364,11 @@ class VerdictReporter {
         count({(assertion.is_met ? "assertion_met:" : "assertion_unmet:") + message,
                fmt::format("{} '{}'", assertion.is_met ? "met" : "did not meet", message), 1});
       }
-      if (assertion.has_failed)
-        report(program_rules::assertion_failed,
-               fmt::format("the assertion '{}' failed at {}", message, assertion.location),
-               {assertion.details});
+      if (!assertion.has_failed) continue;
+      report(program_rules::assertion_failed,
+             fmt::format("the assertion '{}' failed at {}", message, assertion.location),
+             {assertion.details});
+      result_.findings.back().ids.front().assertion = message;
     }
   }
 
@@ -388,7 +423,7 @@ class VerdictReporter {
     ENSURE(!groups.empty());
     FindingEvidence evidence{{}, {}, first_error(), groups.front().cause.sequences};
     std::set<std::uint32_t> witness;
-    for (const auto& [cause, records, symptom] : groups) {
+    for (const auto& [cause, records, symptom, outputs] : groups) {
       const Fix fix = cause.fix != nullptr ? *cause.fix : Fix();
       evidence.groups.push_back({records, std::string(symptom), cause.text, std::string(fix.id),
                                  text_of(fix, seen_.libraries), cause.history});
@@ -399,11 +434,16 @@ class VerdictReporter {
     }
 
     const reports::CauseGroup& first = evidence.groups.front();
+    const FailureId broken{std::string(rule), is_one_of_several_ ? program_.name : "", check};
     const AppFinding& found = result_.findings.emplace_back(
         AppFinding{std::string(rule), impact, first.cause, first.mistake, program_.name, first.fix,
-                   first_error_line(), check, evidence.groups});
+                   first_error_line(), check, evidence.groups, ids_of_groups(broken, groups)});
     checkers::Finding finding{
         .anomaly = found.rule, .sentence = found.text(), .variant = found.mistake};
+    // The shrinker keeps the variant, and with it a fault that came when a storm had stalled the
+    // program already.
+    if (found.rule == program_rules::stalled && expectation_.program.input_flows)
+      finding.variant.clear();
     if (evidence.first_error) witness.insert(*evidence.first_error);
     run_.result.program.of_rule.try_emplace(found.rule, evidence);
     finding.witness.assign(witness.begin(), witness.end());
@@ -426,6 +466,7 @@ class VerdictReporter {
   std::optional<RecordFollower> follower_;
   std::vector<WrongRecords> wrong_;
   bool has_failed_ = false;
+  bool has_used_up_attempts_ = false;
 };
 
 void report_checks(std::span<const TracedApp> applications, const SystemVerdict& verdict,
@@ -457,7 +498,16 @@ void report_checks(std::span<const TracedApp> applications, const SystemVerdict&
 AppRunResult report_verdicts(Run& run, std::span<const TracedApp> applications) {
   AppRunResult result;
   const AppTrace& any = applications.front().trace;
-  const SystemVerdict verdict = check_system(*any.system, any.disturbance.is_any());
+  SystemVerdict verdict = check_system(*any.system, any.disturbance.is_any());
+  for (const auto& [trace, expectation] : applications) {
+    const std::string where = "in " + expectation.program.name + ", ";
+    if (trace.client.is_stopped_by_library)
+      excuse_unfinished_work(verdict, *any.system, where + std::string(trace.client.library_bug));
+    if (expectation.program.input_flows &&
+        std::cmp_greater_equal(run.faults_begun(), trace.client.deliveries_max))
+      excuse_unfinished_work(verdict, *any.system,
+                             where + "a storm may have used up the attempts of a message");
+  }
   for (const std::string& doubt : verdict.doubts) {
     result.outcome = AppOutcome::inconclusive;
     result.doubts.push_back(doubt);
@@ -477,8 +527,14 @@ AppRunResult report_verdicts(Run& run, std::span<const TracedApp> applications) 
   result.needs_option = std::ranges::any_of(
       any.system->checks, [](const auto& one) { return !one.second.failure.empty(); });
 
-  for (VerdictReporter& reporter : reporters) {
-    if (reporter.report_verdict()) break;
+  std::set<std::size_t> failed;
+  const auto has_failed = [&](std::size_t index) { return failed.contains(index); };
+  for (std::size_t index = 0; index < reporters.size(); ++index) {
+    if (std::ranges::any_of(applications[index].expectation.upstream, has_failed)) {
+      reporters[index].report_without_output();
+    } else if (reporters[index].report_verdict() || reporters[index].has_excused_gap()) {
+      failed.insert(index);
+    }
   }
   return result;
 }

@@ -12,9 +12,9 @@
 
 namespace faultline::harness {
 
-/// Reports the findings of the first application that has any, because later applications only pass
-/// its failure on. Also fills in the operations and the counters of the run's result. Returns the
-/// same as typed values, without those that only the concluded run has.
+/// Reports the findings of the applications. One that follows a failed application passes its
+/// failure on, so its output does not count. Also fills in the operations and the counters of the
+/// run's result. Returns the same as typed values, without those that only the concluded run has.
 AppRunResult report_verdicts(Run& run, std::span<const TracedApp> applications);
 
 }  // namespace faultline::harness

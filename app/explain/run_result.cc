@@ -16,9 +16,11 @@ namespace faultline::harness {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Behaviour, name, probe, server, application, at, previous,
                                    is_recovery)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ProvokedRow, name, application, server, probes, blocks,
-                                   is_one_way, delay)
+                                   is_one_way, delay, server_kind, errors)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FailureId, rule, service, check, assertion, mistake, threads,
+                                   history, output, faults, group)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppFinding, rule, impact, cause, mistake, application, fix,
-                                   error_line, check, groups)
+                                   error_line, check, groups, ids)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RecordCounts, expected, lost, duplicated, wrong, reordered,
                                    dead_letters, failed_requests)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, counts, warnings,
@@ -29,13 +31,20 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, co
                                    difference, diverges_from_copy, took_shortcut, was_batched,
                                    was_coalesced, warnings_before_rest, alone_because,
                                    failing_batch, hit_rows, provoked, has_kept_bad_input, checks,
-                                   has_unconfirmed_failure)
+                                   has_unconfirmed_failure, accepted, witnesses, dropped_faults,
+                                   dropped_checks, lets_search_go_on)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(WorkerMessage, status, number, results, is_final)
 
 std::string AppFinding::text() const {
   if (groups.size() < 2) return cause.empty() ? impact : impact + ": " + cause;
   std::string all = impact;
   for (const reports::CauseGroup& group : groups) all += ". " + reports::group_text(group);
+  return all;
+}
+
+std::vector<FailureId> AppRunResult::failure_ids() const {
+  std::vector<FailureId> all;
+  for (const AppFinding& one : findings) all.insert(all.end(), one.ids.begin(), one.ids.end());
   return all;
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "app/check/verdict.h"
+#include "app/model/failure_id.h"
 #include "app/trace/behaviour.h"
 #include "harness/run/result.h"
 #include "sim/process/copies.h"
@@ -23,11 +24,13 @@ struct AppFinding {
   std::string check{};       // The name of the check that has failed.
   /// `cause`, `mistake` and `fix` are those of the first group. A worker sends no histories.
   std::vector<reports::CauseGroup> groups{};
+  /// One for each cause and output. Empty if the finding is no verdict on the program.
+  std::vector<FailureId> ids{};
 
   std::string text() const;
 };
 
-/// The counts of all applications of the run, up to the first one that fails.
+/// The counts of all applications of the run, except those that follow a failed one.
 struct RecordCounts {
   std::uint64_t expected = 0;
   std::uint64_t lost = 0;
@@ -92,7 +95,18 @@ struct AppRunResult {
   /// If the fault passes alone and fails after others: the numbers of all of them in the plan.
   std::vector<std::uint64_t> failing_batch{};
 
+  // Only search/triage.h sets these. A run whose failures are all accepted has not failed.
+  std::set<std::size_t> accepted{};  // The indices of the accepted failures that it has shown.
+  /// The runs that show its other failures. Each is this run, or this run without some parts.
+  std::vector<AppRunResult> witnesses{};
+  std::set<std::string> dropped_faults{};  // The ids of the faults that a witness lacks.
+  std::set<std::string> dropped_checks{};
+  bool lets_search_go_on = false;
+
   bool has_failed() const { return severity != RunResult::Outcome::valid; }
+  bool shows_failure() const { return has_failed() || !accepted.empty(); }
+  bool ends_search() const { return has_failed() && !lets_search_go_on; }
+  std::vector<FailureId> failure_ids() const;
 };
 
 /// A worker's message to the search. It has either a status or results.

@@ -83,17 +83,18 @@ ThreadDump read_thread_dump(std::span<const std::string> lines, const FindSource
     re2::StringPiece rest(line);
     if (RE2::Consume(&rest, heading)) dump.threads.emplace_back();
     if (line.starts_with("Handler of ")) handler = dump.threads.size() - 1;
+    if (line.starts_with("Thread of a promise")) dump.has_promises = true;
 
     std::optional<reports::StackFrame> frame = frame_in(line, std::exchange(previous, line));
     if (frame && !dump.threads.empty() && dump.threads.back().size() < frames_per_thread_max)
       dump.threads.back().push_back(*std::move(frame));
   }
 
-  const std::string go_root = go_root_in(dump);
+  dump.go_root = go_root_in(dump);
   for (Frames& frames : dump.threads) {
     for (reports::StackFrame& frame : frames) {
       const bool is_foreign = is_installed(frame.file) || with_other_code.contains(frame.file) ||
-                              (!go_root.empty() && frame.file.starts_with(go_root));
+                              (!dump.go_root.empty() && frame.file.starts_with(dump.go_root));
       const auto source = is_foreign ? std::nullopt : find_source(frame.file, frame.line);
       frame.is_own = source.has_value();
       if (source) std::tie(frame.file, frame.source) = *source;
@@ -101,6 +102,18 @@ ThreadDump read_thread_dump(std::span<const std::string> lines, const FindSource
   }
   if (handler) dump.handler = std::exchange(dump.threads[*handler], {});
   return dump;
+}
+
+bool is_of_runtime(const reports::StackFrame& frame, const ThreadDump& dump) {
+  static const RE2 wrapper(R"(\.(gowrap|deferwrap)\d+$)");
+  static const RE2 standard(R"(^(javax?|jdk|sun|com/sun|kotlin|scala)/|^<frozen |/python\d\.\d+/)");
+  // With -trimpath, only the paths of Go's own packages begin without a host name.
+  static const RE2 trimmed(R"([^./]+/.*\.(go|s))");
+  if (RE2::PartialMatch(frame.function, wrapper)) return true;
+  if (frame.is_own || frame.file.find("-packages/") != std::string::npos) return false;
+  if (!dump.go_root.empty()) return frame.file.starts_with(dump.go_root);
+  return RE2::PartialMatch(frame.file, standard) ||
+         (RE2::FullMatch(frame.file, trimmed) && !frame.function.starts_with("main."));
 }
 
 void disown_stale_frames(ThreadDump& dump,

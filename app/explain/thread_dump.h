@@ -19,6 +19,8 @@ struct ThreadDump {
   /// Where the user's code has last passed the record's id to a library. Only Python and Node show
   /// it.
   std::vector<reports::StackFrame> handler;
+  bool has_promises = false;  // The threads are the pending promises of Node.
+  std::string go_root;        // The folder of Go's standard library, if the dump shows it.
 };
 
 /// Finds a source file of the user. Returns: its path for display, and the text of one line.
@@ -31,6 +33,9 @@ bool is_installed(const std::string& file);
 /// A frame is the user's own if it is not installed, `find_source` finds its file, and the dump
 /// does not say that other code runs under that name.
 ThreadDump read_thread_dump(std::span<const std::string> lines, const FindSource& find_source);
+
+/// Returns whether a frame of `dump` belongs to the language's standard library or its compiler.
+bool is_of_runtime(const reports::StackFrame& frame, const ThreadDump& dump);
 
 /// A source may have changed since it was compiled. A frame in such a file stays the user's own
 /// only if its line names the function that it has called.

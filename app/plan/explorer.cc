@@ -4,13 +4,14 @@
 #include <numeric>
 
 #include "app/plan/broker_faults.h"
+#include "app/plan/storms.h"
 #include "base/random.h"
 #include "harness/faults/topology.h"
 
 namespace faultline::harness {
 namespace {
 
-constexpr std::uint64_t turns_per_random_run = 11;
+constexpr std::uint64_t turns_per_storm = 5;
 constexpr std::uint64_t turns_per_rare_run = 16;  // One of them may cost as much as all others.
 constexpr std::size_t faults_max = 4;
 constexpr std::size_t learned_max = 20'000;
@@ -122,7 +123,8 @@ bool Explorer::learn(const PlannedRun& run, const RunLesson& lesson) {
   const std::size_t known = seen_.size();
   for (const Behaviour& one : lesson.behaviours) seen_.insert(one.name);
 
-  const bool can_be_parent = !run.faults.empty() && run.faults.size() < faults_max &&
+  const bool can_be_parent = run.category != FaultCategory::storm && !run.faults.empty() &&
+                             run.faults.size() < faults_max &&
                              std::ranges::all_of(run.faults, suits_combinations);
   if (!can_be_parent) return seen_.size() > known;
   if (run.then)
@@ -178,12 +180,13 @@ PlannedRun Explorer::next() {
     return plan_.runs[plan_.required + rare_made_++];
   }
 
-  const std::uint64_t turn = turn_++ % turns_per_random_run;
-  if (turn == turns_per_random_run - 1 || plan_.runs.empty())
-    return {.category = FaultCategory::random, .seed = new_seed()};
+  const std::uint64_t turn = turn_++ % turns_per_storm;
+  if (plan_.runs.empty() || (turn == turns_per_storm - 1 && plan_.storms > 0)) return next_storm();
   std::optional<PlannedRun> learned = turn % 2 == 0 ? std::nullopt : next_learned();
   return learned ? *std::move(learned) : next_planned();
 }
+
+PlannedRun Explorer::next_storm() { return storm_of(plan_, provoked_, storms_++); }
 
 std::optional<PlannedRun> Explorer::next_learned() {
   while (!learned_.empty()) {
@@ -204,7 +207,7 @@ PlannedRun Explorer::next_planned() {
   const std::size_t index = next_planned_++;
   PlannedRun run = plan_.runs[index % plan_.runs.size()];
   if (index < plan_.runs.size() && index % 3 != 2) return run;
-  if (!run.category) return {.category = FaultCategory::random, .seed = new_seed()};
+  if (!run.category && plan_.storms > 0) return next_storm();
 
   if (index >= plan_.runs.size()) run.extension.reset();
   run.settles = run.disturbs_restore = false;

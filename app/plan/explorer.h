@@ -2,7 +2,7 @@
 //
 // If a fault makes the program do something new (trace/behaviour.h), that becomes the target of a
 // further fault: the run is repeated, with one more fault at that request. Such runs alternate with
-// the plan's and with random ones. When the plan is used up, it begins again under other seeds.
+// the plan's and with storms. When the plan is used up, it begins again under other seeds.
 //
 // A run that was batched or coalesced is first made again without that, for the time of the
 // request.
@@ -49,7 +49,13 @@ class Explorer {
 
   /// Returns: whether the run has shown a behaviour that no baseline and no earlier run has.
   bool learn(const PlannedRun& run, const RunLesson& lesson);
+  /// Sets the rows that the storms hit besides the plan's.
+  void set_provoked(std::vector<MatrixRow> rows) { provoked_ = std::move(rows); }
+
+  /// Requires: the plan is not empty.
   PlannedRun next();
+  std::optional<PlannedRun> next_learned();
+  PlannedRun next_storm();
 
   std::size_t behaviours() const { return seen_.size(); }
   /// Returns the number of planned and learned runs that next() has not returned yet.
@@ -67,20 +73,21 @@ class Explorer {
   };
 
   void add_runs_at(const Behaviour& target, const PlannedRun& parent, const RunLesson& lesson);
-  std::optional<PlannedRun> next_learned();
   int rank_of(const Behaviour& target, const PlannedRun& parent) const;
   PlannedRun next_planned();
   std::uint64_t new_seed();
 
   const FaultPlan& plan_;
   std::set<std::string> seen_;
-  std::set<std::string> targeted_;  // A random run shows behaviours, but cannot be a parent.
+  std::set<std::string> targeted_;  // A storm shows behaviours, but cannot be a parent.
   std::multimap<Priority, PlannedRun> learned_;
   std::vector<ExactRun> repeated_;  // The runs that were made again for their exact times.
   std::uint64_t turn_ = 0;
   std::size_t next_planned_;
   std::size_t rare_made_ = 0;
   std::uint64_t seeds_ = 0;
+  std::vector<MatrixRow> provoked_;
+  std::uint64_t storms_ = 0;
 };
 
 }  // namespace faultline::harness

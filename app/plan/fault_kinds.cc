@@ -38,7 +38,7 @@ constexpr CategoryInfo all_fault_categories[] = {
     {FaultCategory::broker_down, "broker-down", "a broker crashes, and may stay down", "brokers"},
     {FaultCategory::repeat, "repeat", "one input record arrives twice"},
     {FaultCategory::pairs, "pairs", "a further fault hits the reaction to one"},
-    {FaultCategory::random, "random", "several of these, at random moments"},
+    {FaultCategory::storm, "storm", "many of these faults overlap"},
 };
 
 // A new instance has joined its group after this time, and an old one has left.
@@ -94,20 +94,19 @@ std::vector<FaultForm> refusals_of_server(FaultCategory category, const Moment& 
   const auto is_its = [&](const ServerCall& call) {
     return call.kind == moment.request && call.server == moment.server;
   };
+  const ServerKind* server = moment.row != nullptr ? moment.row->server_kind : nullptr;
   const auto first =
       moment.request == &request_kinds::other_request
           ? std::ranges::find(setting.baseline.calls, moment.server, &ServerCall::server)
           : std::ranges::find_if(setting.baseline.calls, is_its);
-  const RequestErrors* errors =
-      first != setting.baseline.calls.end() && first->server_kind != nullptr
-          ? errors_of(*first->server_kind, *moment.request)
-          : nullptr;
+  if (first != setting.baseline.calls.end()) server = first->server_kind;
+  const RequestErrors* errors = server != nullptr ? errors_of(*server, *moment.request) : nullptr;
   if (errors == nullptr) return {};
 
   const FaultMaker make(moment);
   const bool lasts = category == FaultCategory::lasting_error;
   const auto is_possible = [&](std::string_view error) {
-    return can_get_error(*first->server_kind, error, moment, setting.baseline);
+    return can_get_error(*server, error, moment, setting.baseline);
   };
   std::vector<FaultForm> forms;
   if (category == FaultCategory::error_response) {

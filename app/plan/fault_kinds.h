@@ -40,7 +40,7 @@ enum class FaultCategory : std::uint8_t {
   broker_down,
   repeat,
   pairs,
-  random,
+  storm,
 };
 
 struct CategoryInfo {

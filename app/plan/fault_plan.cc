@@ -10,6 +10,7 @@
 #include "app/plan/occurrences.h"
 #include "app/plan/reconnect_runs.h"
 #include "app/plan/server_errors.h"
+#include "app/plan/storms.h"
 #include "app/plan/system_runs.h"
 #include "app/plan/timing_runs.h"
 #include "base/check.h"
@@ -545,9 +546,7 @@ class Planner {
 
 }  // namespace
 
-Scenario FaultPlan::scenario(const PlannedRun& run) const {
-  return run.category == FaultCategory::random ? random : scenario_of(run, fault_free());
-}
+Scenario FaultPlan::scenario(const PlannedRun& run) const { return scenario_of(run, fault_free()); }
 
 const FaultSetting& FaultPlan::sole_setting() const {
   ENSURE(settings.size() == 1);
@@ -576,6 +575,14 @@ void FaultPlan::keep_only(Shard own) {
   runs = std::move(kept);
   rare = own_among(required + rare) - own_among(required);
   required = own_among(required);
+  storms = (storms + own.count - 1) / own.count;
+}
+
+void FaultPlan::keep_only_storms() {
+  categories.push_back(FaultCategory::storm);
+  std::erase_if(runs, [](const PlannedRun& run) { return run.category.has_value(); });
+  required = runs.size();
+  rare = 0;
 }
 
 FaultPlan plan_faults(std::vector<FaultSetting> settings, const Baseline* irregular,
@@ -599,6 +606,7 @@ FaultPlan plan_faults(std::vector<FaultSetting> settings, const Baseline* irregu
   }
 
   for (const auto& [turn, run] : by_turn) all.runs.push_back(run);
+  all.storms = storm_count(all);
   return all;
 }
 

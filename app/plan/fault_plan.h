@@ -23,12 +23,13 @@ struct Shard {
 struct FaultPlan {
   std::vector<FaultSetting> settings;  // One for each application.
   std::vector<FaultCategory> categories;
-  Scenario random;  // The scenario with random faults, usable with any seed.
+  Scenario random;  // The scenario that --save writes, usable with any seed.
   std::vector<PlannedRun> runs{};
   std::size_t required = 0;  // The number of required runs at the start of `runs`.
   std::size_t rare = 0;      // The number of rare runs after those.
   Shard shard{};
   std::vector<MatrixRow> matrix{};  // Of all applications.
+  std::uint64_t storms = 0;  // How many a search without a budget makes. With 0, no search does.
 
   Scenario scenario(const PlannedRun& run) const;
   bool has_kind(FaultCategory category) const;
@@ -38,9 +39,10 @@ struct FaultPlan {
   /// Requires: the test has an application of that name.
   const FaultSetting& setting_of(const std::string& application) const;
   /// Returns whether none of its kinds applies to the program.
-  bool is_empty() const { return runs.empty() && random.chaos.families.empty(); }
+  bool is_empty() const { return runs.empty() && storms == 0; }
   /// Removes the runs of the other shards.
   void keep_only(Shard own);
+  void keep_only_storms();
 };
 
 /// `irregular` is the baseline of with_irregular_input(), or nullptr if there is none.

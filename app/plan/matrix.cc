@@ -1,4 +1,5 @@
 #include "app/plan/matrix.h"
+#include "app/plan/random_faults.h"
 #include "app/trace/trace_view.h"
 
 #include <algorithm>
@@ -90,7 +91,10 @@ class MatrixMaker {
     }
 
     std::vector<MatrixRow> rows;
-    for (auto& [rank, row] : by_rank) rows.push_back(std::move(row));
+    for (auto& [rank, row] : by_rank) {
+      row.application = setting_.program.name;
+      rows.push_back(std::move(row));
+    }
     return rows;
   }
 
@@ -117,6 +121,8 @@ class MatrixMaker {
     made.needs_last_request = setting_.program.guarantee == checkers::Guarantee::last_value &&
                               setting_.expectation.has_input && made.phase == RowPhase::work;
     made.runs = cells_of(name, row, setting_, categories_);
+    if (!is_of_file(*row.kind))
+      made.storm_faults = storm_faults_of(name, row, setting_, categories_);
     for (PlannedRun& run : made.runs) {
       // A program counts its attempts where it waits or works.
       if (is_outage(*run.category) && made.phase > RowPhase::work) shorten(run);
@@ -191,6 +197,8 @@ class MatrixMaker {
       if (info_of(fault.kind).takes_peer)
         fault.peer = row.server.empty() ? "all brokers" : row.server;
 
+      // The other kinds could hit a server that is still starting.
+      if (category == FaultCategory::lost_response) made.storm_faults[category] = {fault};
       PlannedRun& run = made.runs.emplace_back(run_at(category, {fault}, {}));
       arm_when_idle(run, std::min(setting_.expectation.limits.surplus, short_fault_time), {});
       run.cell = {made.name, category};
@@ -297,6 +305,22 @@ std::vector<PlannedRun> cells_of(const std::string& name, const RequestRow& row,
     }
   }
   return runs;
+}
+
+StormFaults storm_faults_of(const std::string& name, const RequestRow& row, FaultSetting setting,
+                            std::span<const FaultCategory> categories) {
+  setting.has_fatal_faults = false;
+  StormFaults faults;
+  for (const FaultCategory category : categories) {
+    // After a change, a stall is only a warning.
+    if (category == FaultCategory::change) continue;
+    for (FaultForm& form : forms_at_row(category, row, setting)) {
+      if (form.size() > 1 || !suits_combinations(form.front())) continue;
+      form.front().request = name;
+      faults[category].push_back(std::move(form.front()));
+    }
+  }
+  return faults;
 }
 
 std::vector<MatrixRow> matrix_of(const FaultSetting& setting,

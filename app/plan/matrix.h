@@ -17,6 +17,9 @@ inline constexpr std::size_t rows_per_verb_max = 8;
 enum class RowPhase : std::uint8_t { wait, work, background, start_up, provoked };
 std::string_view name_of(RowPhase phase);
 
+/// The faults of each kind that a storm may inject at a row.
+using StormFaults = std::map<FaultCategory, std::vector<FaultSpec>>;
+
 struct MatrixRow {
   std::string name;
   RowPhase phase;
@@ -25,6 +28,8 @@ struct MatrixRow {
   bool is_of_cluster = false;
   std::size_t stands_for = 0;      // The further rows with its verb that were left out.
   std::vector<PlannedRun> runs{};  // One for each cell.
+  std::string application{};
+  StormFaults storm_faults{};
 };
 
 std::vector<MatrixRow> matrix_of(const FaultSetting& setting,
@@ -34,6 +39,10 @@ std::vector<MatrixRow> matrix_of(const FaultSetting& setting,
 std::vector<PlannedRun> cells_of(const std::string& name, const RequestRow& row,
                                  const FaultSetting& setting,
                                  std::span<const FaultCategory> categories);
+
+/// Returns the faults at the row that a correct program must survive in any combination.
+StormFaults storm_faults_of(const std::string& name, const RequestRow& row, FaultSetting setting,
+                            std::span<const FaultCategory> categories);
 
 /// Returns the cell that the run tests if its first fault hits this row. Requires: it has a fault.
 Cell cell_of(const PlannedRun& run, std::string row);

@@ -77,6 +77,7 @@ Scenario scenario_of(const PlannedRun& run, const Scenario& fault_free) {
     program.settle_always = run.settles;
     program.input_until = run.input_until;
     program.input_waits = run.input_waits;
+    program.input_flows = run.input_flows;
     program.keeps_refused = run.keeps_refused;
     program.spare = std::ranges::count(run.faults, FaultKind::add_instance, &FaultSpec::kind);
   }

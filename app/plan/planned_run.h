@@ -55,8 +55,9 @@ struct PlannedRun {
   std::uint64_t seed = baseline_seed;
   bool has_irregular_input = false;  // The input has transactions and gaps.
   bool settles = false;  // Even if no output is missing, the program gets the settle time.
-  std::optional<Duration> input_until{};  // See ApplicationKeys for this member and the next two.
+  std::optional<Duration> input_until{};  // See ApplicationKeys for this member and the next three.
   std::optional<bool> input_waits{};
+  bool input_flows = false;
   bool keeps_refused = false;
   std::optional<Spec> tables{};  // These replace the scenario's, and have its programs.
 
@@ -94,7 +95,6 @@ struct PlannedRun {
 
 PlannedRun run_at(FaultCategory category, FaultForm form, const InjectionTime& time);
 
-/// Requires: the run is not random.
 Scenario scenario_of(const PlannedRun& run, const Scenario& fault_free);
 /// Returns the scenario with transactions and gaps added to its input.
 Scenario with_irregular_input(Scenario scenario);

@@ -1,4 +1,4 @@
-// The scenario of the runs with several random faults. Pure.
+// The scenario that --save writes, in which each seed has a few random faults. Pure.
 #pragma once
 
 #include "app/plan/fault_kinds.h"

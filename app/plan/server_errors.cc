@@ -27,6 +27,8 @@ std::vector<Moment> moments_for_errors(const WireTrace& baseline) {
 bool can_get_error(const ServerKind& kind, std::string_view error, const Moment& moment,
                    const AppTrace& baseline) {
   if (kind.make_injector == nullptr) return true;
+  if (moment.row != nullptr && moment.row->server_kind != nullptr)
+    return std::ranges::count(moment.row->errors, error) > 0;
 
   const auto is_its_row = [&](const std::string& name) {
     const auto row = baseline.rows.find(name);

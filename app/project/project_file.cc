@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "app/project/accept_tables.h"
 #include "app/records/json.h"
 #include "harness/campaign/files.h"
 #include "harness/scenario/problems.h"
@@ -63,6 +64,7 @@ void check_project_entry(const Node::Entry& entry, std::span<const KeyOfFile> ke
   const Node& value = entry.value;
   if (SystemKeys unused; std::ranges::count(system_table_keys, entry.key) > 0)
     return read_system_entry(entry, unused, problems);
+  if (entry.key == "accept") return static_cast<void>(read_accept_tables(value, "", problems));
   if (entry.key == "environment") {
     const auto is_plain = [](const Node::Entry& one) {
       return one.value.kind != Node::Kind::table && one.value.kind != Node::Kind::array;
@@ -83,7 +85,8 @@ void check_project_entry(const Node::Entry& entry, std::span<const KeyOfFile> ke
   // A key may have the name of its option, which is no near miss.
   std::string option = "--" + entry.key;
   std::ranges::replace(option, '_', '-');
-  std::vector<std::string_view> known{"environment", "test", "service", "client", "check"};
+  std::vector<std::string_view> known{"environment", "test",  "service",
+                                      "client",      "check", "accept"};
   std::string message;
   for (const KeyOfFile& key : keys) {
     known.push_back(key.key);
@@ -210,6 +213,18 @@ Result<std::vector<ServiceTable>> ProjectFile::services_in(Node tables, const Va
   return services;
 }
 
+std::vector<AcceptedFailure> ProjectFile::accepted_in(const std::string& name) const {
+  const Node* own = name.empty() ? nullptr : root_.find("test")->find(name)->find("accept");
+  std::vector<AcceptedFailure> all;
+  std::vector<Problem> none;
+  for (const Node* tables : {root_.find("accept"), own}) {
+    if (tables != nullptr)
+      std::ranges::move(read_accept_tables(*tables, path_.filename(), none),
+                        std::back_inserter(all));
+  }
+  return all;
+}
+
 Result<ProjectTest> ProjectFile::test(const std::string& name, const Variables& shell) const {
   const std::vector<std::string> names = test_names();
   if (std::ranges::count(names, name) == 0)
@@ -257,7 +272,8 @@ Result<ProjectTest> ProjectFile::test(const std::string& name, const Variables& 
   };
 
   ProjectTest test{.directory = path_.parent_path(),
-                   .secrets = TRY(read_env_files(entries["env_file"], known))};
+                   .secrets = TRY(read_env_files(entries["env_file"], known)),
+                   .accepted = accepted_in(name)};
   if (const Node::Entry* command = entries["command"]) test.command = values_in(command->value);
   if (const Node::Entry* directory = entries["directory"]) test.directory /= directory->value.text;
   for (const auto& [variable, entry] : variables) {
@@ -308,6 +324,11 @@ std::string project_schema(std::span<const ProjectOption> options) {
                     "is a violation"},
                    {"type", "object"},
                    {"additionalProperties", {{"type", JsonValue::array({"string", "object"})}}}};
+
+  keys["accept"] = {
+      {"description", "Known failures that do not fail the test. A result prints their tables"},
+      {"type", "array"},
+      {"items", {{"type", "object"}, {"required", JsonValue::array({"reason", "rule"})}}}};
 
   const JsonValue test{{"type", "object"}, {"properties", keys}, {"additionalProperties", false}};
   keys["test"] = {

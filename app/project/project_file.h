@@ -7,6 +7,7 @@
 #include <span>
 #include <vector>
 
+#include "app/model/failure_id.h"
 #include "app/project/system_tables.h"
 #include "app/project/variables.h"
 #include "harness/scenario/document.h"
@@ -43,6 +44,7 @@ struct ProjectTest {
   std::vector<ServiceTable> services{};  // In the order of the file.
   SystemKeys system{};
   std::map<std::string, std::string> places{};  // Of "--client" and "--check".
+  std::vector<AcceptedFailure> accepted{};
 };
 
 class ProjectFile {
@@ -56,6 +58,8 @@ class ProjectFile {
   /// Reads the test's env files. `shell` has the variables of this process. Errors:
   /// invalid_argument, also for an unknown name.
   Result<ProjectTest> test(const std::string& name, const Variables& shell) const;
+  /// Returns those at the top of the file, and then the test's own.
+  std::vector<AcceptedFailure> accepted_in(const std::string& name) const;
 
  private:
   using Interpolate = std::function<Result<std::string>(const Node::Entry&, const std::string&)>;

@@ -90,6 +90,11 @@ class QueueClient final : public BrokerClient {
     if (log_->first_delivery)
       facts.first_delivery =
           std::min(facts.first_delivery.value_or(no_deadline), *log_->first_delivery);
+    // Where a connection holds its messages, that limit is the prefetch.
+    for (const auto& [name, consumer] : log_->configurations) {
+      if (consumer.limit > 0 && !log_->rules.requeues_on_disconnect)
+        facts.deliveries_max = std::min(facts.deliveries_max, consumer.limit);
+    }
     // An ack may have been lost with the connection.
     facts.may_send_again = facts.may_send_again || log_->has_lost_connection;
     facts.awaits_redelivery = facts.awaits_redelivery || (!log_->rules.requeues_on_disconnect &&

@@ -295,10 +295,17 @@ void QueueLog::add_stall_steps(const AppTrace& trace, Time since, Steps& steps) 
                             return call.sent > hold.at && call.kind != &request_kinds::delivery &&
                                    (!call.inputs.empty() || call.handles_input);
                           });
+  // Nor has one that asks for its messages, and has not come back for the next.
+  std::optional<Time> last_poll;
+  for (const auto& [name, row] : trace.rows) {
+    if (row.server == server && row.kind == &request_kinds::delivery && !row.before.empty())
+      last_poll = std::max(last_poll.value_or(Time{}), row.before.back());
+  }
+  const bool is_in_handler = last_poll && *last_poll <= hold.at;
   add(hold)
       .traits.add(Trait::holding)
       .add(Trait::reclaims, reclaims)
-      .add(Trait::untouched, !has_worked);
+      .add(Trait::untouched, !has_worked || is_in_handler);
 }
 
 ServerLog::Hint QueueLog::hint(const Program& program, const AppTrace& trace) const {

@@ -20,7 +20,7 @@ Applications::Applications(Run& run, RunSetting setting, const MakeBrokers& make
       setting_(std::move(setting)),
       dependencies_(run, setting_.servers),
       brokers_(make_brokers(dependencies_)),
-      context_{run, dependencies_, {}, setting_.dumper, setting_.varies_start, setting_.on_line},
+      context_{run, dependencies_, {}, setting_.hooks, setting_.varies_start, setting_.on_line},
       compared_(setting_.expectations.size()) {
   if (ThreadDumper* dumper = setting_.dumper)
     context_.interception.hold_until = std::bind_front(&ThreadDumper::hold_until, dumper);
@@ -183,6 +183,7 @@ void Applications::settle() {
   for (Application& application : applications_) application.settle();
   // The services may have done more while their output was awaited.
   await_checks();
+  if (setting_.on_settled && !failure()) setting_.on_settled();
 }
 
 void Applications::await_checks() {

@@ -8,6 +8,7 @@
 #include "app/run/application.h"
 #include "app/run/check_runner.h"
 #include "app/run/client_driver.h"
+#include "app/run/thread_dumper.h"
 #include "app/run/timer_coalescer.h"
 
 namespace faultline::harness {
@@ -29,6 +30,9 @@ struct RunSetting {
   /// Receives each line that an application prints, and its trace so far.
   std::function<void(const AppTrace& trace, std::string_view line)> on_line{};
   bool ends_at_fatal_defect = false;  // See check/participation.h.
+  InstanceHooks hooks{};
+  /// Called when the wait for the applications is over, and they still run. It may run the world.
+  std::function<void()> on_settled{};
 };
 
 /// Why a run has no traces.

@@ -128,14 +128,28 @@ void ClientDriver::run_round(Env& env, bool is_first) {
     if (client.once && !is_first) continue;
     if (client.alone) processes.join();
     for (std::int64_t slot = 0; slot < (is_first ? client.count : 1); ++slot) {
-      processes.spawn("client", [&] {
-        for (std::int64_t left = is_first ? client.runs : 1; left > 0; --left)
+      processes.spawn("client", [&, slot] {
+        for (std::int64_t round = 0; round < (is_first ? client.runs : 1); ++round) {
+          const std::int64_t index =
+              is_first ? round * client.count + slot : client.runs * client.count + 1;
+          if (setting_.program().input_flows && !run_.is_over())
+            setting_.note(await_turn(env, client, index));
           setting_.note(run_client(env, client));
+        }
       });
     }
     if (client.alone) processes.join();
   }
   processes.join();
+}
+
+// The same clients run as in the baseline, because more of them could use up what `prepare` has
+// made. They begin in twos, so that they still race.
+Result<> ClientDriver::await_turn(Env& env, const ClientCommand& client, std::int64_t index) {
+  const Time end = run_.began() + setting_.program().input_until.value_or(run_.scenario.duration);
+  const Duration interval = (end - *trace_.began) / (client.count * client.runs + 3);
+  const Duration left = *trace_.began + interval * (1 + index - index % 2) - setting_.now();
+  return left > Duration{} ? sleep_until(env.clock.now() + left) : Result<>();
 }
 
 // A system that serves nobody satisfies most invariants.

@@ -30,6 +30,7 @@ class ClientDriver {
   Result<> prepare(Env& env);
   Result<std::string> run_prepare(Env& env);
   void run_round(Env& env, bool is_first);
+  Result<> await_turn(Env& env, const ClientCommand& client, std::int64_t index);
   Result<> run_last_round(Env& env);
   Result<> run_client(Env& env, const ClientCommand& client);
 

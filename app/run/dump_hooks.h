@@ -13,8 +13,12 @@ namespace faultline::harness {
 
 // faulthandler also sees a thread that is blocked in an extension module. The coroutines of asyncio
 // are not on any thread's stack.
-inline constexpr std::string_view python_dumper = R"py(import faulthandler, signal
+inline constexpr std::string_view python_dumper = R"py(import faulthandler, os, signal, sys
+sys.path.remove(os.path.dirname(__file__))
 record, handler = os.environ.get("FAULTLINE_RECORD"), []
+
+class NeverRaised(Warning):
+    pass
 
 def line_of(frame):
     return f'  File "{frame.f_code.co_filename}", line {frame.f_lineno} in {frame.f_code.co_name}\n'
@@ -74,11 +78,13 @@ if record:
 
 // Node has no thread that waits. So each pending promise that was made below a frame outside of
 // node_modules counts as one, and is printed in Python's format. A client encodes a record before
-// it sends it, and the stack then also has the functions that await the client.
+// it sends it, and the stack then also has the functions that await the client. A stall may
+// be inside a library, so with $FAULTLINE_ALL_PROMISES the promises of libraries count too.
 inline constexpr std::string_view node_dumper = R"js(Error.stackTraceLimit = 40;
 const fs = require("fs"), path = require("path"), net = require("net");
 const pathOf = (name) => name.startsWith("file:") ? require("url").fileURLToPath(name) : name;
 const isOwn = (file) => !file.includes("/node_modules/");
+const takesAll = Boolean(process.env.FAULTLINE_ALL_PROMISES);
 // The text of a stack may or may not have passed through a source map, so this takes the raw sites.
 function ownStack() {
   const usual = Error.prepareStackTrace;
@@ -88,7 +94,7 @@ function ownStack() {
   const frames = (Array.isArray(sites) ? sites : [])
     .map((one) => [one.getFileName(), one.getLineNumber(), one.getColumnNumber(), one.getFunctionName()])
     .filter(([file]) => /^(\/|file:)/.test(file) && file != __filename);
-  return frames.some(([file]) => isOwn(file)) ? frames : null;
+  return frames.some(([file]) => takesAll || isOwn(file)) ? frames : null;
 }
 
 const record = process.env.FAULTLINE_RECORD;
@@ -166,7 +172,8 @@ const text = (frames) => frames.map(([url, row, column, name]) => {
 }).join("");
 process.on("SIGPWR", () => {
   attempt(readScripts);
-  for (const frames of [...pending.values(), []].reverse().slice(0, 500))
+  const stacks = [...pending.values(), []].reverse();
+  for (const frames of takesAll ? new Map(stacks.map((one) => [String(one), one])).values() : stacks.slice(0, 500))
     fs.writeSync(2, "Thread of a promise:\n" + text(frames));
   if (sent.length) fs.writeSync(2, "Handler of the record:\n" + text(sent));
 });

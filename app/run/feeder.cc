@@ -69,9 +69,10 @@ class Feeder {
   std::vector<InputStep> schedule() const {
     if (hooks_.next_step) return {};
     if (program_.input_time) return schedule_over(records_.size(), *program_.input_time);
-    return default_schedule(
-        records_.size(), trace_.timing,
-        program_.input_until.value_or(run_.scenario.duration) - (began_ - run_.began()));
+    const Duration duration =
+        program_.input_until.value_or(run_.scenario.duration) - (began_ - run_.began());
+    return program_.input_flows ? flowing_schedule(records_.size(), duration)
+                                : default_schedule(records_.size(), trace_.timing, duration);
   }
 
   Result<> await(const InputStep& step) {

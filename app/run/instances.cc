@@ -45,11 +45,11 @@ void Instances::add(const std::string& name, const std::function<bool()>& has_wo
   options->start_seed = context_.varies_start ? 2 : 1;
   options->may_be_preempted = true;
   options->shares_restarts = program_.share_restarts;
-  if (context_.dumper != nullptr) context_.dumper->prepare(*options);
+  if (context_.hooks.prepare) context_.hooks.prepare(*options);
 
   const auto take_line = [this](const ProgramNode& node, sim::process::Output output,
                                 std::string_view line) {
-    if (context_.dumper != nullptr && context_.dumper->take_line(node, line)) return true;
+    if (context_.hooks.take_line && context_.hooks.take_line(node, line)) return true;
     if (is_removed_) return false;
 
     const bool is_notice = is_notice_of_variables(line);

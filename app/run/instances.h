@@ -2,19 +2,26 @@
 #pragma once
 
 #include "app/run/application_network.h"
-#include "app/run/thread_dumper.h"
 #include "app/trace/expectation.h"
 #include "app/trace/kept_files.h"
 #include "app/trace/trace_view.h"
+#include "harness/programs/program_node.h"
 
 namespace faultline::harness {
+
+/// Lets a replay add code to the applications' processes, and read what that code prints.
+struct InstanceHooks {
+  std::function<void(sim::process::MachineOptions& options)> prepare{};
+  /// If this returns true, the line is neither output nor logged.
+  std::function<bool(const ProgramNode& node, std::string_view line)> take_line{};
+};
 
 /// What all applications of a run share.
 struct ApplicationContext {
   Run& run;
   Dependencies& dependencies;
   Interception interception;
-  ThreadDumper* dumper = nullptr;
+  InstanceHooks hooks{};
   bool varies_start = false;  // See RunSetting for this member and the next.
   std::function<void(const AppTrace&, std::string_view)> on_line{};
   /// Called before the harness itself writes input or reads output.

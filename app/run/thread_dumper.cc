@@ -5,7 +5,6 @@
 #include <algorithm>
 #include "app/dependencies/dependencies.h"
 #include "app/run/dump_hooks.h"
-#include "app/run/python_hook.h"
 
 namespace faultline::harness {
 namespace {
@@ -15,7 +14,6 @@ constexpr Duration time_until_release = 200ms;
 constexpr Duration time_after_release = 1500ms;
 constexpr Duration stopping_time = 500ms;
 constexpr Duration printing_time = 1s;
-constexpr std::size_t dump_lines_max = 100'000;
 
 bool is_probe_of_file(std::string_view name) {
   const RequestKind* kind = kind_with_probe(name);
@@ -24,15 +22,27 @@ bool is_probe_of_file(std::string_view name) {
 
 }  // namespace
 
-void ThreadDumper::prepare(sim::process::MachineOptions& options) const {
-  if (!request_.id.empty())
-    options.command.environment.push_back("FAULTLINE_RECORD=" + request_.id);
-  options.files[python_hook_file] = python_hook(python_dumper);
+void add_dump_hooks(sim::process::MachineOptions& options) {
+  // Python imports the module of a warning's category at its start. Unlike sitecustomize, that
+  // also works with -S.
+  options.files["faultline_dumper.py"] = python_dumper;
+  prepend_to_variable(options.command.environment, "PYTHONWARNINGS",
+                      "ignore::faultline_dumper.NeverRaised", ",");
   options.files["last-stack.cjs"] = node_dumper;
   const std::string folder = sim::process::files_directory;
   prepend_to_variable(options.command.environment, "PYTHONPATH", folder, ":");
   prepend_to_variable(options.command.environment, "NODE_OPTIONS",
                       "--require " + folder + "/last-stack.cjs", " ");
+}
+
+bool is_notice_of_dump_hook(std::string_view line) {
+  return line.starts_with("Other code runs as ");
+}
+
+void ThreadDumper::prepare(sim::process::MachineOptions& options) const {
+  if (!request_.id.empty())
+    options.command.environment.push_back("FAULTLINE_RECORD=" + request_.id);
+  add_dump_hooks(options);
 }
 
 bool ThreadDumper::is_target(const Probe& probe, const Reached& reached,
@@ -83,7 +93,7 @@ void ThreadDumper::tick(Time now, const ProgramNode& node) {
 }
 
 bool ThreadDumper::take_line(const ProgramNode& node, std::string_view line) {
-  const bool is_of_hook = is_requested_ || line.starts_with("Other code runs as ");
+  const bool is_of_hook = is_requested_ || is_notice_of_dump_hook(line);
   if (!is_of_hook || is_done_ || node.name() != request_.node) return false;
   if (lines_.size() < dump_lines_max) lines_.emplace_back(line);
   return true;

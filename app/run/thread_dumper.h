@@ -15,6 +15,13 @@
 
 namespace faultline::harness {
 
+inline constexpr std::size_t dump_lines_max = 100'000;
+
+/// Adds the files and the variables that make Python and Node respond to SIGPWR.
+void add_dump_hooks(sim::process::MachineOptions& options);
+/// Returns whether a hook has printed the line ahead of its dump, to which it belongs.
+bool is_notice_of_dump_hook(std::string_view line);
+
 class ThreadDumper {
  public:
   struct Options {
@@ -30,7 +37,7 @@ class ThreadDumper {
   ThreadDumper(TracedRequest request, Options options)
       : request_(std::move(request)), options_(options) {}
 
-  /// Adds the files and the variables that make a runtime respond to the signal.
+  /// Adds the hooks, and passes the id of the record to them.
   void prepare(sim::process::MachineOptions& options) const;
   /// See Interception::hold_until.
   std::optional<Time> hold_until(const Probe& probe, const Reached& reached,

@@ -9,6 +9,8 @@ namespace {
 
 // In a run of its own, a request may come this much later than in its batch.
 constexpr Duration provocation_margin = 15s;
+// Each provoked request gets one error. All of them together get this many further ones.
+constexpr std::size_t further_errors_max = 6;
 
 /// Returns `parent` with the faults of `cell`, which wait for their request from its beginning.
 PlannedRun provoking(const PlannedRun& parent, const PlannedRun& cell, Duration delay) {
@@ -43,6 +45,8 @@ bool has_hit_its_rows(const PlannedRun& planned, const AppRunResult& result) {
 
 void MatrixCoverage::add(const PlannedRun& planned, const AppRunResult& result) {
   if (planned.faults.empty() || result.hit_rows.empty()) return;
+  // A later fault of a storm may cure what an earlier one has done, so it settles no cell.
+  if (planned.category == FaultCategory::storm) return;
 
   const Cell cell = planned.cell.value_or(cell_of(planned, result.hit_rows.front()));
   const auto row = std::ranges::find(plan_.matrix, cell.row, &MatrixRow::name);
@@ -51,7 +55,7 @@ void MatrixCoverage::add(const PlannedRun& planned, const AppRunResult& result) 
     state = State::overwritten;
   // A damaged record may be dropped, so its loss in a handler would not have shown.
   if (planned.faults.front().kind == FaultKind::bad_record) state = State::inconclusive;
-  if (result.has_failed()) state = State::failed;
+  if (result.shows_failure()) state = State::failed;
   if (result.outcome == AppOutcome::inconclusive) state = State::inconclusive;
   if (has_missed(planned, result) || !has_hit_its_rows(planned, result)) state = State::not_reached;
   states_[cell] = std::max(states_[cell], state);
@@ -90,22 +94,45 @@ std::vector<MatrixRow> MatrixCoverage::provoked_rows() const {
     RequestRow row{kind_with_probe(seen.probes.front()), seen.server, seen.blocks, seen.is_one_way};
     for (const std::string& probe : seen.probes)
       (probe == row.kind->after.name ? row.after : row.before).emplace_back();
-    rows.push_back(
-        {.name = name,
-         .phase = RowPhase::provoked,
-         .runs = cells_of(name, row, plan_.setting_of(seen.application), plan_.categories)});
+    row.server_kind = kind_named(seen.server_kind);
+    row.errors = seen.errors;
+    const FaultSetting& setting = plan_.setting_of(seen.application);
+    rows.push_back({.name = name,
+                    .phase = RowPhase::provoked,
+                    .is_of_cluster = seen.server.empty(),
+                    .runs = cells_of(name, row, setting, plan_.categories),
+                    .application = seen.application,
+                    .storm_faults = storm_faults_of(name, row, setting, plan_.categories)});
   }
   return rows;
 }
 
+// A kill discards the state that a recovery has damaged, so kills alone would not show that.
 std::vector<PlannedRun> MatrixCoverage::provoked_runs() const {
+  using enum FaultCategory;
   std::vector<PlannedRun> runs;
+  std::multimap<std::size_t, PlannedRun> errors;  // The key is the place among those of its row.
   for (const MatrixRow& row : provoked_rows()) {
     const Provocation& found = provoked_.at(row.name);
-    for (const PlannedRun& cell : row.runs) {
-      if (cell.category == FaultCategory::kill || plan_.settings.back().is_thorough)
-        runs.push_back(provoking(found.parent, cell, Duration(found.row.delay)));
+    const Duration delay(found.row.delay);
+    // A client library hides a single error by a retry, so the lasting one comes first.
+    std::size_t place = std::ranges::count(row.runs, lasting_error, &PlannedRun::category) > 0;
+    for (PlannedRun cell : row.runs) {
+      if (cell.category == kill || plan_.settings.back().is_thorough) {
+        runs.push_back(provoking(found.parent, cell, delay));
+      } else if (cell.category == (row.is_of_cluster ? outage : server_down)) {
+        cell.shorten_to(short_fault_time);
+        runs.push_back(provoking(found.parent, cell, delay));
+      } else if (cell.category == lasting_error || cell.category == error_response) {
+        errors.emplace(cell.category == lasting_error ? 0 : place++,
+                       provoking(found.parent, cell, delay));
+      }
     }
+  }
+
+  const std::size_t end = runs.size() + errors.count(0) + further_errors_max;
+  for (auto& [place, run] : errors) {
+    if (runs.size() < end) runs.push_back(std::move(run));
   }
   return runs;
 }

@@ -19,8 +19,10 @@ class MatrixCoverage {
   void add(const PlannedRun& planned, const AppRunResult& result);
 
   /// Returns the required runs at the provoked rows: the run that has provoked the request, with a
-  /// kill before it and with one after it. A thorough search gets all their cells.
+  /// kill before it, a kill after it, an outage, and its server's errors. A thorough search gets
+  /// all their cells.
   std::vector<PlannedRun> provoked_runs() const;
+  std::vector<MatrixRow> provoked_rows() const;
 
   reports::FaultMatrix matrix() const;
 
@@ -32,8 +34,6 @@ class MatrixCoverage {
     PlannedRun parent;
     std::tuple<bool, bool, bool, Duration> cost;  // The cheapest parent is kept.
   };
-
-  std::vector<MatrixRow> provoked_rows() const;
 
   const FaultPlan& plan_;
   std::map<Cell, State> states_;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include "app/search/verdict.h"
 #include "base/text.h"
 #include "reports/fault_matrix.h"
 #include "reports/text.h"
@@ -95,6 +96,61 @@ Result<Shards> read_shards(const ShardFiles& files) {
   return shards;
 }
 
+/// Each failure keeps the report of the first shard that has it, and gets the tables of all.
+JsonValue failures_of_all(const Shards& shards) {
+  JsonValue all = JsonValue::array();
+  for (const auto& [index, result] : shards.results) {
+    for (const JsonValue& failure : member(result, "failures")) {
+      if (!failure.is_object()) continue;
+      const auto known = std::find_if(all.begin(), all.end(), [&](const JsonValue& one) {
+        return text_in(one, "id") == text_in(failure, "id");
+      });
+      if (known == all.end()) {
+        all.push_back(failure);
+        continue;
+      }
+
+      (*known)["runs"] = count_in(*known, "runs") + count_in(failure, "runs");
+      const std::string tables = text_in(*known, "accept");
+      if (tables.find(text_in(failure, "accept")) == std::string::npos)
+        (*known)["accept"] = tables + "\n" + text_in(failure, "accept");
+    }
+  }
+  return all;
+}
+
+/// Requires: `all` has the verdict on everything else.
+void add_accepted_of_all(const Shards& shards, JsonValue& all) {
+  bool is_complete = rank_of(all) == 0;
+  std::vector<JsonValue> accepted;
+  for (const auto& [shard, result] : shards.results) {
+    is_complete = is_complete && member(result, "complete") == true;
+    std::size_t index = 0;
+    for (const JsonValue& one : member(result, "accepted")) {
+      if (index == accepted.size())
+        accepted.push_back({{"name", text_in(one, "name")},
+                            {"reason", text_in(one, "reason")},
+                            {"place", text_in(one, "place")}});
+      JsonValue& sum = accepted[index++];
+      sum["runs"] = count_in(sum, "runs") + count_in(one, "runs");
+    }
+  }
+
+  std::size_t occurred = 0;
+  for (JsonValue& one : accepted) {
+    const std::uint64_t runs = count_in(one, "runs");
+    if (runs > 0) ++occurred;
+    one["no_longer_occurs"] = is_complete && runs == 0;
+    all["warnings"].push_back("accepted: " +
+                              accepted_text(text_in(one, "name"), text_in(one, "reason"),
+                                            text_in(one, "place"), runs, is_complete));
+  }
+  all.update({{"complete", is_complete}, {"accepted", accepted}});
+  const std::string verdict = text_in(all, "verdict");
+  if (rank_of(all) == 0)
+    all["verdict"] = verdict.substr(0, verdict.find(accepted_exception)) + exception_for(occurred);
+}
+
 /// Returns the worst result, with the counts of all.
 JsonValue merged(const Shards& shards) {
   JsonValue all = std::ranges::max_element(shards.results, {}, [](const auto& one) {
@@ -110,12 +166,13 @@ JsonValue merged(const Shards& shards) {
   reports::FaultMatrix matrix;
   for (const auto& [index, result] : shards.results) {
     matrix.add(reports::read_matrix(member(result, "matrix")));
-    for (const char* name : {"runs", "inconclusive_runs", "settled_runs", "required_runs",
+    for (const char* name : {"runs", "storms", "inconclusive_runs", "settled_runs", "required_runs",
                              "required_runs_left", "required_runs_missed", "rare_runs_left"})
       sums[name] = count_in(sums, name) + count_in(result, name);
     for (const auto& kind : member(result, "faults").items()) {
       JsonValue& row = sums["faults"][kind.key()];
-      for (const char* name : {"runs", "required", "required_made", "failures", "inconclusive"})
+      for (const char* name :
+           {"runs", "required", "required_made", "failures", "accepted", "inconclusive"})
         row[name] = count_in(row, name) + count_in(kind.value(), name);
     }
     for (const auto& excuse : member(result, "excuses").items())
@@ -141,10 +198,13 @@ JsonValue merged(const Shards& shards) {
     if (!shards.results.contains(index)) all["missing_shards"].push_back(index + 1);
   }
   const bool is_incomplete = !all["untried"].empty() || !all["missing_shards"].empty() ||
-                             count_in(all, "runs") == 0 || count_in(all, "required_runs_left") > 0;
+                             count_in(all, "runs") <= count_in(all, "inconclusive_runs") ||
+                             count_in(all, "required_runs_left") > 0;
   if (is_incomplete && rank_of(all) == 0)
     all.update(
         {{"verdict", "incomplete"}, {"exit_code", static_cast<unsigned>(ExitCode::no_verdict)}});
+  all["failures"] = failures_of_all(shards);
+  add_accepted_of_all(shards, all);
   return all;
 }
 
@@ -184,6 +244,14 @@ Result<MergedShards> merge_results(const ShardFiles& files) {
     all.table += fmt::format("  shard {:<4}{:>5} runs  {}{}\n", index + 1, count_in(result, "runs"),
                              is_only_part ? "no failure" : text_in(result, "verdict"),
                              report.empty() ? "" : ", see " + report);
+  }
+  if (json["failures"].size() > 1) {
+    std::vector<reports::Row> rows;
+    for (const JsonValue& one : json["failures"])
+      rows.push_back({fmt::format("failure {}", rows.size() + 1),
+                      text_in(one, "text") + (one.contains("report") ? "; see " : "") +
+                          text_in(one, "report")});
+    all.table += "\n" + reports::rows_text(rows);
   }
   const reports::Row matrix{"matrix", matrix_summary(reports::read_matrix(json["matrix"]))};
   all.table += "\n" + reports::rows_text({&matrix, 1});

@@ -37,6 +37,9 @@ struct SearchRunner {
 
   std::function<decltype(run_in_workers)> in_workers;
   std::function<void(const std::string& message)> tell_pool;
+
+  /// Returns the signature of a run that stalls (../stack_trace.h). It costs two replays.
+  std::function<std::string(const Scenario& scenario, std::uint64_t seed)> threads{};
 };
 
 /// Returns the seconds on a monotonic clock of the real machine.

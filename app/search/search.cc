@@ -4,7 +4,7 @@
 #include <chrono>
 
 #include "app/model/applications.h"
-#include "app/plan/control_runs.h"
+#include "app/search/confirmation.h"
 #include "app/search/coverage.h"
 #include "app/search/sequels.h"
 #include "app/search/worker.h"
@@ -22,20 +22,19 @@ constexpr std::uint64_t first_wave = 32;
 constexpr std::uint64_t largest_wave = 128;
 // Fewer runs would not pay for the baseline that batches need.
 constexpr std::size_t batched_runs_min = 4;
+constexpr std::int64_t learned_pairs_max = 5;
 constexpr double status_seconds = 0.25;
 
-/// Returns how many runs the search makes if none fails.
+/// In real time each run takes minutes.
+bool ends_with_storms(const FaultPlan& plan, const AppSearchOptions& options) {
+  return !options.in_real_time || plan.has_kind(FaultCategory::storm);
+}
+
+/// Returns the most runs that the search makes, apart from those at provoked requests.
 std::uint64_t runs_wanted(const FaultPlan& plan, const AppSearchOptions& options) {
   if (plan.is_empty()) return 0;
-  // The required pairs at cells take the place of further runs, as the provoked ones do later.
-  const auto pairs =
-      static_cast<std::uint64_t>(std::ranges::count_if(plan.runs, [](const PlannedRun& run) {
-        return run.cell && run.category == FaultCategory::pairs;
-      }));
   if (!options.runs && !options.budget)
-    return plan.required + (options.in_real_time
-                                ? 0
-                                : default_further_runs - std::min(pairs, default_further_runs));
+    return plan.required + (ends_with_storms(plan, options) ? learned_pairs_max + plan.storms : 0);
 
   // The plan also has runs without faults, which repeat what a baseline has shown.
   std::uint64_t needed = std::min<std::uint64_t>(options.runs.value_or(UINT64_MAX), UINT64_MAX / 2);
@@ -43,10 +42,6 @@ std::uint64_t runs_wanted(const FaultPlan& plan, const AppSearchOptions& options
     if (!plan.runs[number].category) ++needed;
   }
   return needed;
-}
-
-KeptFiles kept_of(const AppSearchOptions& options, std::uint64_t number) {
-  return {options.kept.paths, options.kept.folder + "/run-" + std::to_string(number)};
 }
 
 /// A warning that only runs with coalesced timers have shown, and those runs by their duration.
@@ -76,15 +71,14 @@ class AppSearcher {
     if (!first_failed_job_) add_provoked_jobs();
 
     std::uint64_t learned = 0;
+    bool has_storms = false;
     for (std::uint64_t wave = first_wave;; wave = std::min(2 * wave, largest_wave)) {
       run_jobs();
       learn_from(std::exchange(learned, runs_.size()));
       if (is_over() || first_failed_job_ || runs_.size() >= wanted_) return;
-      while (runs_.size() < std::min(learned + wave, wanted_)) {
-        runs_.push_back(explorer_.next());
-        if (runs_.size() == 1) mark_first_run();
-        add_job(runs_.size() - 1);
-      }
+      if (!std::exchange(has_storms, true) && ends_with_storms(plan_, options_))
+        add_pairs_and_storms();
+      while (runs_.size() < std::min(learned + wave, wanted_)) add_run(explorer_.next());
     }
   }
 
@@ -118,7 +112,7 @@ class AppSearcher {
   /// Returns whether a warning is due to coalesced timers, as when the program has a watchdog. The
   /// runs that have shown it are repeated with exact timers until one shows it again.
   bool is_warned_by_coalescing() {
-    if (first_failed_job_ || has_bad_copy_ || options_.is_interrupted()) return false;
+    if (!failed_.empty() || has_bad_copy_ || options_.is_interrupted()) return false;
     const std::vector<UnconfirmedWarning> open = unconfirmed_warnings();
     if (open.empty()) return false;
 
@@ -149,20 +143,24 @@ class AppSearcher {
     return has_jobs_left() || runs_.size() < wanted_ ? StopReason::budget : StopReason::plan_done;
   }
 
-  AppSearch sum_up() const {
+  AppSearch sum_up(StopReason stop) const {
+    const bool lacks_controls =
+        stop == StopReason::interrupted && !options_.has_controls && !options_.in_real_time;
     SearchSummary summary(plan_, required_);
     std::uint64_t last_new_run = 0;
     std::uint64_t required_made = 0;
     for (const auto& [number, entry] : results_) {
       if (!is_wanted(entry.job)) continue;
-      summary.add(number, runs_[number], entry.results,
+      summary.add(number, runs_[number],
+                  lacks_controls ? doubting_changed_values(entry.results) : entry.results,
                   std::bind_front(&AppSearcher::failure_of, this, entry.job));
       if (with_news_.contains(number)) last_new_run = summary.runs();
       if (number < required_ && entry.is_final) ++required_made;
     }
 
     AppSearch search = std::move(summary).take();
-    search.stop = stop_reason();
+    search.stop = stop;
+    choose_failures(search, options_);
     ENSURE(search.stop != StopReason::failure || search.worst.has_value());
     ENSURE(required_made <= required_);
     search.is_cut_short = required_made < required_;
@@ -241,17 +239,31 @@ class AppSearcher {
     }
   }
 
-  // They take the place of the further runs, which would go to the same requests first.
+  void add_run(PlannedRun run) {
+    if (runs_.size() >= wanted_) return;
+    runs_.push_back(std::move(run));
+    if (runs_.size() == 1) mark_first_run();
+    add_job(runs_.size() - 1);
+  }
+
+  /// A search without a budget ends with these runs. One with a budget goes on after them.
+  void add_pairs_and_storms() {
+    std::vector<MatrixRow> provoked = coverage().provoked_rows();
+    // The learned pairs would go to the provoked requests first, which have theirs already.
+    for (std::int64_t left = learned_pairs_max - std::ssize(provoked); left > 0; --left) {
+      if (std::optional<PlannedRun> pair = explorer_.next_learned()) add_run(*std::move(pair));
+    }
+    explorer_.set_provoked(std::move(provoked));
+    for (std::uint64_t left = plan_.storms; left > 0; --left) add_run(explorer_.next_storm());
+    if (!options_.runs && !options_.budget) wanted_ = runs_.size();
+  }
+
   void add_provoked_jobs() {
     if (runs_.size() < plan_.required) return;
     const std::vector<PlannedRun> provoked = coverage().provoked_runs();
     required_ += provoked.size();
-    if (!options_.runs && !options_.budget) wanted_ = std::max(wanted_, required_);
-    for (const PlannedRun& run : provoked) {
-      if (runs_.size() == wanted_) break;
-      runs_.push_back(run);
-      add_job(runs_.size() - 1);
-    }
+    if (!options_.runs && !options_.budget) wanted_ += provoked.size();
+    for (const PlannedRun& run : provoked) add_run(run);
     required_jobs_ = jobs_.size();
   }
 
@@ -311,6 +323,12 @@ class AppSearcher {
         {0, open.size() - 1}, workers, [&](std::uint64_t index) { return work(open[index]); },
         events);
     if (!has_started) crash(open.front(), "not started");
+
+    checkpoint();
+    if (!known_.keeps_going) return;
+    for (const DistinctFailure& failure : sum_up(stop_reason()).failures) {
+      for (const FailureId& id : failure.ids) add_failure_id(known_.found, id);
+    }
   }
 
   /// This function runs in a worker process.
@@ -325,18 +343,19 @@ class AppSearcher {
       return runner_.run(scenario, seed, kept_of(options_, number), on_status);
     };
 
-    make_runs(
-        jobs_[job], runs_, plan_,
-        {.coalesces_timers = options_.coalesces_timers && !options_.in_real_time,
-         .shares_restarts = options_.batches_faults && !options_.in_real_time,
-         .stops_at_failure = !options_.budget,
-         .run = run,
-         .repeat =
-             [&](const Scenario& scenario, std::uint64_t seed, std::uint64_t number,
-                 AppRunResult& result) {
-               runner_.repeat(scenario, seed, result, kept_of(options_, number), on_status);
-             },
-         .send = [this](const WorkerMessage& message) { runner_.tell_pool(encode(message)); }});
+    make_runs(jobs_[job], runs_, plan_,
+              {.coalesces_timers = options_.coalesces_timers && !options_.in_real_time,
+               .shares_restarts = options_.batches_faults && !options_.in_real_time,
+               .stops_at_failure = !options_.budget,
+               .run = run,
+               .repeat =
+                   [&](const Scenario& scenario, std::uint64_t seed, std::uint64_t number,
+                       AppRunResult& result) {
+                     runner_.repeat(scenario, seed, result, kept_of(options_, number), on_status);
+                   },
+               .send = [this](const WorkerMessage& message) { runner_.tell_pool(encode(message)); },
+               .known = known_,
+               .replays = options_.in_real_time ? nullptr : &runner_});
     return {};
   }
 
@@ -352,14 +371,30 @@ class AppSearcher {
     Entry& entry = results_[message.number] = {job, std::move(message.results), message.is_final};
     AppRunResult& last = entry.results.back();
     has_bad_copy_ = has_bad_copy_ || last.diverges_from_copy;
-    if (!entry.is_final) options_.on_failure(std::exchange(last.findings, {}).front(), false);
-    if (!last.has_failed() || has_bad_copy_) return;
+    if (!entry.is_final && !last.has_failed()) {
+      if (!known_.may_accept(last)) options_.on_failure(last.findings.front(), false);
+      last.findings.clear();
+    }
+    const auto failed = std::ranges::find_if(entry.results, &AppRunResult::has_failed);
+    if (failed == entry.results.end() || has_bad_copy_) return;
 
-    if (failures_++ == 0) failed_after_seconds_ = seconds();
-    first_failed_job_ = std::min(first_failed_job_.value_or(job), job);
-    if (!options_.budget) finished_.insert(job);
-    if (!is_over() || is_in_baseline_ || last.starts.copied > 0)
-      options_.on_failure(last.findings.front(), !last.has_changed_value);
+    failed_.insert(message.number);
+    if (entry.is_final && last.ends_search()) {
+      if (!first_failed_job_) failed_after_seconds_ = seconds();
+      first_failed_job_ = std::min(first_failed_job_.value_or(job), job);
+      if (!options_.budget) finished_.insert(job);
+    }
+    checkpoint();
+    if (!is_over() || is_in_baseline_ || failed->starts.copied > 0)
+      options_.on_failure(failed->findings.front(),
+                          !failed->has_changed_value || options_.has_controls);
+  }
+
+  void checkpoint() const {
+    // The last checkpoint has the failure of an early run whose job is still to be added.
+    const auto has_failed = [](const auto& one) { return one.second.back().has_failed(); };
+    if (has_bad_copy_ || (failed_.empty() && std::ranges::any_of(early_, has_failed))) return;
+    options_.on_checkpoint(sum_up(StopReason::interrupted));
   }
 
   void finish(std::size_t job) {
@@ -445,8 +480,9 @@ class AppSearcher {
   /// Requires: there is a budget.
   double seconds_allowed() const {
     const double budget = std::chrono::duration<double>(*options_.budget).count();
-    return failures_ == 0 ? budget
-                          : std::min(budget, failed_after_seconds_ + budget * share_after_failure);
+    return !first_failed_job_
+               ? budget
+               : std::min(budget, failed_after_seconds_ + budget * share_after_failure);
   }
 
   bool is_out_of_time() const {
@@ -457,10 +493,10 @@ class AppSearcher {
   }
 
   void show_progress(const std::string& status) const {
-    SearchProgress progress{results_.size(), failures_, std::nullopt, status};
+    SearchProgress progress{results_.size(), failed_.size(), std::nullopt, status};
     if (!std::ranges::all_of(results_, [](const auto& one) { return one.second.is_final; })) {
       progress.status = "confirming a failure, " + status;
-    } else if (failures_ == 0 && expected_end_ > seconds() + 1) {
+    } else if (!first_failed_job_ && expected_end_ > seconds() + 1) {
       progress.seconds_left = expected_end_ - seconds();
     }
     if (options_.budget)
@@ -487,8 +523,9 @@ class AppSearcher {
   std::map<std::size_t, std::string> statuses_;  // Of the jobs in progress.
   std::map<std::uint64_t, Entry> results_;       // The key is the number of the run.
   std::set<std::uint64_t> with_news_;            // The runs that have shown a new behaviour.
-  std::optional<std::size_t> first_failed_job_;
-  std::uint64_t failures_ = 0;
+  std::optional<std::size_t> first_failed_job_;  // Its failure ends the search.
+  std::set<std::uint64_t> failed_;               // The numbers of the runs.
+  KnownFailures known_ = options_.known;         // It changes only while no worker runs.
   double failed_after_seconds_ = 0;
   double expected_end_ = 0;  // Like seconds().
   bool has_bad_copy_ = false;
@@ -496,61 +533,13 @@ class AppSearcher {
   std::string batching_obstacle_;
 };
 
-/// The control runs cost as much as several faults, so they are made only for a changed value.
-/// Returns: whether they excuse the failure. Otherwise the search gets the run that has them.
-bool is_excused_by_controls(AppSearch& search, const AppSearchOptions& options) {
-  FailedRun& worst = *search.worst;
-  worst.scenario = with_control_runs(worst.scenario);
-  AppRunResult again =
-      options.runner
-          .run(worst.scenario, worst.seed, kept_of(options, worst.number),
-               [&](const std::string& status) {
-                 options.on_progress({search.runs, 0, std::nullopt, "a control run: " + status});
-               })
-          .whole;
-  if (!again.has_failed()) return true;
-
-  again.failing_batch = worst.result.failing_batch;
-  worst.result = std::move(again);
-  return false;
-}
-
-SearchRunner with_control_runs(SearchRunner runner) {
-  runner.run = [run = runner.run](const Scenario& scenario, auto&&... rest) {
-    return run(harness::with_control_runs(scenario), rest...);
-  };
-  runner.repeat = [repeat = runner.repeat](const Scenario& scenario, auto&&... rest) {
-    repeat(harness::with_control_runs(scenario), rest...);
-  };
-  runner.baseline = [baseline = runner.baseline](const Scenario& scenario,
-                                                 const OnStatus& on_status) {
-    return baseline(harness::with_control_runs(scenario), on_status);
-  };
-  return runner;
-}
-
-/// A program must not be blamed for its copy, so the failure that is reported is repeated cold.
-bool is_caused_by_copy(AppSearch& search, const AppSearchOptions& options) {
-  if (!search.worst || search.is_interrupted() || search.worst->result.starts.copied == 0)
-    return false;
-  AppRunResult repeated = search.worst->result;
-  options.runner.repeat(
-      search.worst->scenario, search.worst->seed, repeated, kept_of(options, search.worst->number),
-      [&](const std::string& status) {
-        options.on_progress({search.runs, 1, std::nullopt, "a replay: " + status});
-      });
-  search.is_deterministic = !repeated.diverges;
-  search.difference = repeated.difference;
-  return repeated.diverges_from_copy;
-}
-
 }  // namespace
 
 EarlyRuns search_beside(const std::function<void(const OnStatus&)>& baselines,
                         const FaultPlan& draft, const AppSearchOptions& options) {
-  // The files of a run that is discarded would stay.
+  // The files of a run that is discarded would stay. A triage depends on the earlier jobs.
   if (options.jobs == 1 || options.in_real_time || !options.kept.paths.empty() ||
-      draft.required == 0) {
+      draft.required == 0 || options.known.needs_triage()) {
     baselines([&](const std::string& status) {
       options.on_progress({.status = "without faults, " + status});
     });
@@ -563,10 +552,19 @@ EarlyRuns search_beside(const std::function<void(const OnStatus&)>& baselines,
 // Each new attempt has the control runs, or does without one shortcut. It has only what is left of
 // the budget.
 AppSearch search_app(const FaultPlan& plan, AppSearchOptions options, EarlyRuns early) {
+  // A new attempt would discard the failures so far, and an excusable value must not be accepted.
+  const auto compares_output = [](const FaultSetting& one) { return !one.program.writes.empty(); };
+  if (options.known.needs_triage() && !options.in_real_time &&
+      std::ranges::any_of(plan.settings, compares_output)) {
+    use_control_runs(options);
+    static_cast<void>(options.runner.baseline(plan.fault_free(), [&](const std::string& status) {
+      options.on_progress({.status = "a control run: " + status});
+    }));
+  }
+
   const double started = options.seconds();
   bool has_bad_coalescing = false;
   bool has_bad_copy = false;
-  bool has_controls = false;
   for (;; early.clear()) {
     AppSearcher searcher(plan, options, early, started);
     searcher.run();
@@ -577,14 +575,11 @@ AppSearch search_app(const FaultPlan& plan, AppSearchOptions options, EarlyRuns 
       continue;
     }
 
-    AppSearch search = searcher.sum_up();
-    if (search.worst && has_controls)
-      search.worst->scenario = with_control_runs(search.worst->scenario);
+    AppSearch search = searcher.sum_up(searcher.stop_reason());
     if (search.worst && search.worst->result.has_changed_value &&
-        search.stop != StopReason::bad_copy && !options.in_real_time && !has_controls &&
+        search.stop == StopReason::failure && !options.in_real_time && !options.has_controls &&
         is_excused_by_controls(search, options)) {
-      has_controls = true;
-      options.runner = with_control_runs(options.runner);
+      use_control_runs(options);
       continue;
     }
     if (search.stop == StopReason::bad_copy || is_caused_by_copy(search, options)) {

@@ -1,7 +1,7 @@
 // The search of `faultline app` hands the runs of a fault plan to worker processes
 // (worker.h), and sums up their results (summary.h).
 //
-// Without a budget it makes the required runs and a fixed number of further ones, and ends at the
+// Without a budget it makes the required runs, some pairs and the plan's storms, and ends at the
 // first failure in their order. So its result depends neither on the machine nor on the number of
 // workers.
 #pragma once
@@ -10,11 +10,9 @@
 
 #include "app/search/runner.h"
 #include "app/search/summary.h"
+#include "app/search/triage.h"
 
 namespace faultline::harness {
-
-/// The number of runs after the required ones, unless a budget or a number of runs is given.
-inline constexpr std::uint64_t default_further_runs = 10;
 
 struct SearchProgress {
   std::uint64_t runs = 0;
@@ -37,6 +35,11 @@ struct AppSearchOptions {
   std::function<void(const SearchProgress& progress)> on_progress;
   /// Receives a failure at once if the search does not end with it at once.
   std::function<void(const AppFinding& finding, bool is_confirmed)> on_failure;
+  /// Receives what the result would be after Ctrl-C: after each failure, and before this process
+  /// makes a run itself.
+  std::function<void(const AppSearch& so_far)> on_checkpoint = [](const AppSearch&) {};
+  KnownFailures known{};
+  bool has_controls = false;  // `runner` adds the control runs. Only the search sets this.
 };
 
 /// Runs that were made before the plan was complete, each with its results.

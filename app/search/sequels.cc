@@ -35,7 +35,9 @@ void add_changes_in_restore(std::vector<PlannedRun>& runs, const PlannedRun& par
 std::vector<PlannedRun> sequels_of(const PlannedRun& planned, const AppRunResult& result,
                                    const FaultPlan& plan) {
   std::vector<PlannedRun> sequels;
-  if (result.has_failed() || result.diverges || result.diverges_from_copy ||
+  const bool has_failed_early =
+      result.shows_failure() && result.injected.size() < planned.faults.size();
+  if (result.ends_search() || has_failed_early || result.diverges || result.diverges_from_copy ||
       has_missed(planned, result))
     return sequels;
   ENSURE(!result.took_shortcut || !has_timed_sequel(planned, result));
@@ -60,9 +62,11 @@ std::vector<PlannedRun> sequels_of(const PlannedRun& planned, const AppRunResult
 }  // namespace
 
 bool has_missed(const PlannedRun& planned, const AppRunResult& run) {
+  // Many faults of a storm wait for a request that only some recoveries have.
+  const std::size_t needed = planned.category == FaultCategory::storm ? 1 : planned.faults.size();
   const bool has_all_faults =
-      run.injected.size() >= planned.faults.size() && (!run.injected.empty() || !planned.category);
-  return !has_all_faults && !run.has_failed() && run.outcome != AppOutcome::inconclusive;
+      run.injected.size() >= needed && (!run.injected.empty() || !planned.category);
+  return !has_all_faults && !run.shows_failure() && run.outcome != AppOutcome::inconclusive;
 }
 
 bool was_held_up(const PlannedRun& planned, const AppRunResult& run, const Extension& extension) {

@@ -3,12 +3,12 @@
 #include <algorithm>
 
 #include "app/search/sequels.h"
+#include "app/search/triage.h"
 #include "base/check.h"
+#include "harness/scenario/sampling.h"
 
 namespace faultline::harness {
 namespace {
-
-using Severity = RunResult::Outcome;
 
 void raise(RecordCounts& most, const RecordCounts& counts) {
   for (const auto count :
@@ -25,27 +25,16 @@ void add_run(KindResult& kind, const AppRunResult& run) {
   }
 
   if (run.outcome == AppOutcome::inconclusive) ++kind.inconclusive;
-  raise(kind.most, run.counts);
-}
-
-int rank_of(const AppRunResult& run) {
-  if (run.severity == Severity::safety) return run.counts.lost > 0 ? 3 : 2;
-  return run.severity == Severity::liveness ? 1 : 0;
-}
-
-// A loss ranks above any other failure. If two failures are equally severe, the failure with fewer
-// faults is preferred, because it is easier to read.
-bool is_worse(const AppRunResult& run, const AppRunResult& than) {
-  if (rank_of(run) != rank_of(than)) return rank_of(run) > rank_of(than);
-  return run.injected.size() < than.injected.size();
+  if (run.accepted.empty()) return raise(kind.most, run.counts);
+  ++kind.accepted;
 }
 
 }  // namespace
 
 void KindResult::add(const KindResult& other) {
-  for (const auto count :
-       {&KindResult::required, &KindResult::required_made, &KindResult::runs, &KindResult::failures,
-        &KindResult::inconclusive, &KindResult::partial, &KindResult::missed})
+  for (const auto count : {&KindResult::required, &KindResult::required_made, &KindResult::runs,
+                           &KindResult::failures, &KindResult::accepted, &KindResult::inconclusive,
+                           &KindResult::partial, &KindResult::missed})
     this->*count += other.*count;
   raise(most, other.most);
   for (const auto& [warning, count] : other.warnings) warnings[warning] += count;
@@ -62,7 +51,9 @@ SearchSummary::SearchSummary(const FaultPlan& plan, std::uint64_t required_runs)
     // A shard has only some runs of a kind, so only the merged result can miss one.
     const bool is_shard = plan_.shard.count > 1;
     const bool is_planned = kind.is_combination() || is_shard || count_in(plan_.runs) > 0;
-    if (plan_.has_kind(kind.category) || kind.is_combination())
+    // The plan has that kind only if the others are left to the storms.
+    if ((plan_.has_kind(kind.category) && !plan_.has_kind(FaultCategory::storm)) ||
+        kind.is_combination())
       rows_[kind.category] = {std::string(kind.name),
                               std::string(kind.what),
                               std::string(kind.group),
@@ -91,7 +82,8 @@ void SearchSummary::add(
   if (!is_required && search_.rare_left > 0 &&
       std::ranges::count(rare, planned.faults, &PlannedRun::faults) > 0)
     --search_.rare_left;
-  if (planned.checks_repetition && !first.has_failed()) search_.is_deterministic = !first.diverges;
+  if (planned.checks_repetition && !first.shows_failure())
+    search_.is_deterministic = !first.diverges;
   if (first.diverges) search_.difference = first.difference;
   if (has_missed(planned, first)) {
     if (is_required)
@@ -114,19 +106,28 @@ void SearchSummary::add(
     search_.starts.add(run.starts);
     if (run.has_unconfirmed_failure) search_.has_unconfirmed_failure = true;
     if (is_pair) ++search_.runs;
-    if (!is_pair && std::exchange(is_replaced, true)) {
+    if (!is_pair && std::exchange(is_replaced, true) && !run.shows_failure()) {
       for (const Warning warning : run.warnings) kind.warnings.try_emplace(warning, 1);
       for (const std::string& doubt : run.doubts) search_.doubts.try_emplace(doubt, 1);
       continue;
     }
 
     add_result(made, run);
-    if (run.has_failed() && !search_.worst) search_.first_failed_run = search_.runs;
-    if (run.has_failed() && (!search_.worst || is_worse(run, search_.worst->result))) {
-      search_.worst = failure_of(made, run);
-      search_.worst->number = number;
-    }
+    if (run.has_failed() && run.witnesses.empty()) add_failure(failure_of(made, run), number);
+    for (const AppRunResult& one : run.witnesses) add_failure(failure_of(made, one), number);
   }
+}
+
+void SearchSummary::add_failure(FailedRun failed, std::uint64_t number) {
+  failed.number = number;
+  // Only sampling gives the faults their ids.
+  if (!failed.result.dropped_faults.empty())
+    failed.scenario = sample(failed.scenario, failed.seed).scenario;
+  failed.scenario = scenario_of_witness(failed.scenario, failed.result);
+  add_failures_of(failed, search_.runs, search_.failures);
+  if (!search_.worst) search_.first_failed_run = search_.runs;
+  if (!search_.worst || is_worse(failed.result, search_.worst->result))
+    search_.worst = std::move(failed);
 }
 
 void SearchSummary::add_result(const PlannedRun& planned, const AppRunResult& run) {
@@ -143,6 +144,7 @@ void SearchSummary::add_result(const PlannedRun& planned, const AppRunResult& ru
   add_run(kind, run);
   if (run.has_settled) ++search_.settled_runs;
   for (const auto& [excuse, count] : run.excuses) search_.excuses[excuse] += count;
+  for (const std::size_t index : run.accepted) ++search_.accepted[index];
   if (run.has_failed()) return;
 
   for (const std::string& doubt : run.doubts) ++search_.doubts[doubt];

@@ -10,6 +10,7 @@
 
 #include "app/explain/run_result.h"
 #include "app/plan/fault_plan.h"
+#include "app/search/failures.h"
 #include "reports/fault_matrix.h"
 
 namespace faultline::harness {
@@ -25,6 +26,7 @@ struct KindResult {
   std::uint64_t required_made = 0;
   std::uint64_t runs = 0;  // The runs in which all faults were injected, and the failed ones.
   std::uint64_t failures = 0;
+  std::uint64_t accepted = 0;  // The runs that have shown only accepted failures.
   std::uint64_t inconclusive = 0;
   std::uint64_t partial = 0;  // See Excuse::untraced.
   /// The required runs in which the program never sent the request that a fault waited for.
@@ -37,13 +39,6 @@ struct KindResult {
   /// Adds the runs of another kind, and keeps its own example.
   void add(const KindResult& other);
   bool lacks_verdict() const { return is_chosen && is_planned && runs == inconclusive; }
-};
-
-struct FailedRun {
-  Scenario scenario;
-  std::uint64_t seed = 0;
-  AppRunResult result;
-  std::uint64_t number = 0;  // Of its planned run.
 };
 
 enum class StopReason : std::uint8_t {
@@ -60,6 +55,10 @@ struct AppSearch {
   KindResult baseline{"none", "", "", false, true};
   std::vector<KindResult> kinds{};
   std::optional<FailedRun> worst{};
+  /// Those to report, beginning with `worst`. Only a search that keeps going has several.
+  std::vector<DistinctFailure> failures{};
+  /// For the index of each accepted failure that has occurred, the number of runs.
+  std::map<std::size_t, std::uint64_t> accepted{};
   reports::FaultMatrix matrix{};
   std::uint64_t runs = 0;
   std::uint64_t settled_runs = 0;
@@ -114,6 +113,7 @@ class SearchSummary {
 
  private:
   KindResult& row_of(const PlannedRun& run);
+  void add_failure(FailedRun failed, std::uint64_t number);
   void add_result(const PlannedRun& planned, const AppRunResult& run);
 
   const FaultPlan& plan_;

@@ -28,6 +28,8 @@ std::string promises_of(std::span<const Program> applications) {
   return promises.empty() ? "the assertions" : listed(promises);
 }
 
+}  // namespace
+
 std::string words_for_failure(const AppRunResult& run, const AppFinding& finding,
                               std::span<const Program> applications) {
   if (run.severity == RunResult::Outcome::internal) return "no verdict";
@@ -45,8 +47,6 @@ std::string words_for_failure(const AppRunResult& run, const AppFinding& finding
                              failed->guarantee != checkers::Guarantee::at_least_once);
   return breaks_guarantee ? std::string(name_of(failed->guarantee)) + " is broken" : "failed";
 }
-
-}  // namespace
 
 SearchVerdict verdict_on(const AppSearch& search, const AppFinding& finding,
                          std::span<const Program> applications, bool is_shard) {
@@ -66,7 +66,21 @@ SearchVerdict verdict_on(const AppSearch& search, const AppFinding& finding,
     return {ExitCode::vacuous, "tested nothing"};
 
   ENSURE(search.required_left == 0);
-  return {ExitCode::ok, promises_of(applications) + " held"};
+  return {ExitCode::ok,
+          promises_of(applications) + " held" + exception_for(search.accepted.size())};
+}
+
+std::string exception_for(std::size_t accepted) {
+  if (accepted == 0) return "";
+  return accepted_exception + counted(static_cast<std::int64_t>(accepted), "accepted failure");
+}
+
+std::string accepted_text(const std::string& name, const std::string& reason,
+                          const std::string& place, std::uint64_t runs, bool is_search_complete) {
+  std::string state = "was not seen, but this search was not complete";
+  if (is_search_complete) state = "no longer occurs in this search";
+  if (runs > 0) state = "occurred in " + counted(static_cast<std::int64_t>(runs), "run");
+  return name + " " + state + " (" + place + ": " + reason + ")";
 }
 
 ExitCode exit_code_of(const AppRunResult& run) {
@@ -85,6 +99,12 @@ std::uint64_t sum_of(const AppSearch& search, std::uint64_t KindResult::* count)
   std::uint64_t sum = 0;
   for (const KindResult& kind : search.kinds) sum += kind.*count;
   return sum;
+}
+
+std::uint64_t storms_in(const AppSearch& search) {
+  const auto row =
+      std::ranges::find(search.kinds, info_of(FaultCategory::storm).name, &KindResult::name);
+  return row != search.kinds.end() ? row->runs : 0;
 }
 
 std::vector<std::string> untried_kinds(const AppSearch& search) {

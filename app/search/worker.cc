@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "app/check/catch_up.h"
+#include "app/explain/rules.h"
 #include "app/search/sequels.h"
 #include "base/check.h"
+#include "harness/scenario/sampling.h"
 
 namespace faultline::harness {
 namespace {
@@ -39,6 +41,18 @@ AppRunResult doubted(AppRunResult result, const AppRunResult& failed, std::strin
   result.has_unconfirmed_failure = true;
   result.doubts.push_back("a failure " + std::string(state) + ": " +
                           failed.findings.front().text());
+  return result;
+}
+
+/// A storm goes on after the program has stalled, so only its shrunk run shows why that was.
+AppRunResult as_result_of_storm(AppRunResult result) {
+  for (AppFinding& finding : result.findings) {
+    if (finding.rule != program_rules::stalled || result.injected.size() <= telling_faults_max)
+      continue;
+    finding.cause = finding.mistake = finding.fix = "";
+    std::ranges::fill(finding.groups, reports::CauseGroup());
+    for (FailureId& id : finding.ids) id.mistake = id.history = "";
+  }
   return result;
 }
 
@@ -100,9 +114,48 @@ class SearchWorker {
   /// `earlier` has the results of which `planned` is a sequel.
   AppRunResult result_of(const PlannedRun& planned, std::uint64_t number,
                          std::vector<AppRunResult> earlier) const {
+    AppRunResult result = confirmed_result_of(planned, number, earlier);
+    if (!result.has_failed() || result.diverges_from_copy || !options_.known.needs_triage())
+      return result;
+
+    // Ctrl-C may end the triage, and must not lose the failure.
+    if (options_.known.may_accept(result)) {
+      send_unconfirmed(number, result, std::move(earlier));
+    } else {
+      for (AppFinding& finding : earlier.emplace_back(result).findings) finding.ids.clear();
+      options_.send({.number = number, .results = std::move(earlier), .is_final = false});
+    }
+    return triaged(std::move(result), plan_.scenario(planned), planned.seed,
+                   planned.category == FaultCategory::storm);
+  }
+
+  AppRunResult triaged(AppRunResult failed, const Scenario& planned, std::uint64_t seed,
+                       bool is_storm = false) const {
+    const SearchRunner* replays = options_.replays;
+    if (replays == nullptr) return triage(std::move(failed), planned, options_.known, {});
+
+    const Scenario scenario = sample(planned, seed).scenario;
+    const auto run = [&](const Scenario& part) -> std::optional<AppRunResult> {
+      if (programs_of(part) != programs_of(scenario) && !replays->baseline(part, {}))
+        return std::nullopt;
+      AppRunResult result = replays->run(part, seed, {}, {}).whole;
+      if (is_storm) result = as_result_of_storm(std::move(result));
+      if (!result.has_stalled_until_healing || result.findings.size() > 1) return result;
+      const AppRunResult control = replays->run(with_later_healing(part), seed, {}, {}).whole;
+      return control.has_failed() ? result : control;
+    };
+    return triage(std::move(failed), scenario, options_.known,
+                  {run, [&](const Scenario& part) { return replays->threads(part, seed); }});
+  }
+
+  AppRunResult confirmed_result_of(const PlannedRun& planned, std::uint64_t number,
+                                   std::vector<AppRunResult> earlier) const {
     const Scenario scenario = plan_.scenario(planned);
-    if (planned.is_exact)
-      return run_once(scenario, planned.seed, number, planned.checks_repetition);
+    if (planned.is_exact) {
+      AppRunResult result = run_once(scenario, planned.seed, number, planned.checks_repetition);
+      if (planned.category == FaultCategory::storm) return as_result_of_storm(std::move(result));
+      return result;
+    }
 
     // The single kills show a program that depends on the time of its own start.
     AppRunResult quick = run_once(with_shortcuts(scenario, planned.category != FaultCategory::kill),
@@ -124,10 +177,16 @@ class SearchWorker {
     options_.send({.number = number, .results = std::move(earlier), .is_final = false});
   }
 
+  void send_final(std::uint64_t number, const std::vector<AppRunResult>& results) {
+    has_failed_ = has_failed_ || results.back().ends_search();
+    has_bad_copy_ = has_bad_copy_ || results.back().diverges_from_copy;
+    options_.send({.number = number, .results = results});
+  }
+
   /// Makes the sequels of `first`, and sends all results. Returns them too.
   std::vector<AppRunResult> finish(std::uint64_t number, AppRunResult first) {
     std::vector<AppRunResult> results{std::move(first)};
-    while (!results.back().has_failed() && !results.back().diverges_from_copy) {
+    while (!results.back().ends_search() && !results.back().diverges_from_copy) {
       const std::vector<PlannedRun> all = with_sequels(runs_[number], results, plan_);
       if (all.size() == results.size()) break;
       results.push_back(result_of(all[results.size()], number, results));
@@ -135,9 +194,7 @@ class SearchWorker {
 
     ENSURE(!results.back().has_failed() || !results.back().took_shortcut ||
            results.back().diverges_from_copy);
-    has_failed_ = has_failed_ || results.back().has_failed();
-    has_bad_copy_ = has_bad_copy_ || results.back().diverges_from_copy;
-    options_.send({.number = number, .results = results});
+    send_final(number, results);
     return results;
   }
 
@@ -202,10 +259,12 @@ class SearchWorker {
   // A server that does not start again, for example, leaves no turn to look at.
   void make_without_turns(const Batch& batch, const AppRunResult& whole) {
     std::vector<AppRunResult> results;
+    bool has_recurred = false;
     for (const BatchedRun& one : batch.runs) {
       if (!is_stopped()) results = make_alone(one.number, "its batch had no verdict");
+      has_recurred = has_recurred || std::ranges::any_of(results, &AppRunResult::shows_failure);
     }
-    if (!whole.has_failed() || has_failed_ || has_bad_copy_) return;
+    if (!whole.has_failed() || has_recurred || has_failed_ || has_bad_copy_) return;
     results.back() = doubted(results.back(), whole, "came in a batch, and with no fault alone");
     options_.send({.number = batch.runs.back().number, .results = results});
   }
@@ -278,23 +337,29 @@ class SearchWorker {
     std::vector<BatchedRun> open = batch.runs;
     std::vector<AppRunResult> results;
     std::uint64_t blamed = 0;
+    AppRunResult unexplained = run.whole;
     for (const BatchedRun& suspect : suspects_in(batch, run)) {
       blamed = suspect.number;
       send_unconfirmed(blamed, run.whole);
       results = make_alone(blamed, "its batch failed", /*is_exact=*/true);
       std::erase(open, suspect);
-      if (results.back().has_failed() || has_bad_copy_) return open;
+      if (results.back().ends_search() || has_bad_copy_) return open;
+      unexplained = options_.known.without_failures_of(results, unexplained);
     }
+    if (!unexplained.has_failed()) return open;
 
-    send_unconfirmed(blamed, run.whole);
+    if (std::ranges::none_of(results, &AppRunResult::has_failed))
+      send_unconfirmed(blamed, run.whole);
     AppRunResult together = options_.run(scenario_of_batch(batch, plan_), batch.seed, blamed).whole;
-    if (together.has_failed()) {
-      for (const BatchedRun& one : batch.runs) together.failing_batch.push_back(one.number);
-      finish(blamed, std::move(together));
+    for (const BatchedRun& one : batch.runs) together.failing_batch.push_back(one.number);
+    if (!together.has_failed()) {
+      results.back() = doubted(results.back(), unexplained, not_recurring);
+    } else if (options_.known.needs_triage()) {
+      add_triaged(results.back(), triaged(together, scenario_of_batch(batch, plan_), batch.seed));
     } else {
-      results.back() = doubted(results.back(), run.whole, not_recurring);
-      options_.send({.number = blamed, .results = results});
+      results = {together};
     }
+    send_final(blamed, results);
     return open;
   }
 

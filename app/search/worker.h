@@ -8,6 +8,7 @@
 
 #include "app/plan/batches.h"
 #include "app/search/runner.h"
+#include "app/search/triage.h"
 
 namespace faultline::harness {
 
@@ -23,6 +24,10 @@ struct WorkerOptions {
       repeat;
   /// Receives results as soon as they are known. Later ones for the same number replace them.
   std::function<void(const WorkerMessage& message)> send;
+
+  KnownFailures known{};
+  /// Makes the further runs of a triage. Null if runs cannot be replayed.
+  const SearchRunner* replays = nullptr;
 };
 
 /// Makes the runs of `batch` with their sequels. The numbers are indices into `runs`, which begins

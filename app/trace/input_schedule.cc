@@ -40,12 +40,17 @@ class ScheduleBuilder {
     steps_.push_back(step);
   }
 
-  void add_flow(std::size_t end, Duration length) {
+  void add_flow(std::size_t end, Duration length, std::size_t steps_max = flow_steps_max) {
     const std::size_t begin = written_;
-    const std::size_t count = std::min(end - begin, flow_steps_max);
+    const std::size_t count = std::min(end - begin, steps_max);
     for (std::size_t step = 1; step <= count; ++step)
       add_step({.time = length / static_cast<std::int64_t>(count),
                 .end = begin + (end - begin) * step / count});
+  }
+
+  void add_last_part(std::size_t records) {
+    add_step({.cue = InputStep::Cue::end_of_faults, .end = std::min(written_ + 1, records)});
+    add_flow(records, 1s);
   }
 
   std::size_t written() const { return written_; }
@@ -131,9 +136,18 @@ std::vector<InputStep> default_schedule(std::size_t records, const InputTiming& 
   schedule.add_flow(end_of_faults,
                     timing.waits_for_faults ? std::max<Duration>(duration - elapsed, 1s) : 1s);
 
-  schedule.add_step(
-      {.cue = InputStep::Cue::end_of_faults, .end = std::min(schedule.written() + 1, records)});
-  schedule.add_flow(records, 1s);
+  schedule.add_last_part(records);
+  return std::move(schedule).take();
+}
+
+std::vector<InputStep> flowing_schedule(std::size_t records, Duration duration) {
+  constexpr std::size_t shares =
+      backlog_shares + periods * (flow_shares + burst_shares) + fault_shares;
+  ScheduleBuilder schedule;
+  schedule.add_step({.end = records_in(backlog_shares, records), .is_burst = true});
+  schedule.add_flow(records_in(shares, records), std::max<Duration>(duration, 1s),
+                    2 * flow_steps_max);
+  schedule.add_last_part(records);
   return std::move(schedule).take();
 }
 

@@ -49,6 +49,9 @@ struct InputStep {
 /// `duration` is the scenario's duration.
 std::vector<InputStep> default_schedule(std::size_t records, const InputTiming& timing,
                                         Duration duration);
+/// Returns the schedule for `input_flows`. All between the backlog and the last part comes evenly
+/// over `duration`.
+std::vector<InputStep> flowing_schedule(std::size_t records, Duration duration);
 /// Returns the schedule for an explicit `input_time`, which has eight bursts.
 std::vector<InputStep> schedule_over(std::size_t records, Duration input_time);
 

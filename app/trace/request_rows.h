@@ -12,6 +12,8 @@
 
 namespace faultline::harness {
 
+struct ServerKind;
+
 struct RequestRow {
   const RequestKind* kind = nullptr;
   std::string server{};  // Empty for a broker.
@@ -25,6 +27,10 @@ struct RequestRow {
   /// Only a longer baseline has the request, when its program has been idle for this long.
   std::optional<Duration> idle_time{};
   bool opens_connections = false;  // It is sent on a new connection before any response has come.
+
+  /// Only a provoked row has these, because the baseline shows them for the others.
+  const ServerKind* server_kind = nullptr;
+  std::vector<std::string> errors{};
 
   const std::vector<Time>& times(bool is_after) const { return is_after ? after : before; }
   const std::vector<Time>& times() const { return times(before.empty()); }
@@ -43,6 +49,8 @@ struct ProvokedRow {
   bool blocks = false;
   bool is_one_way = false;
   std::int64_t delay = 0;  // Nanoseconds on the program's clock from the first fault until it came.
+  std::string server_kind{};
+  std::vector<std::string> errors{};  // See WireTrace::possible_errors.
 };
 
 /// Returns the request without its values: "INSERT invoices", "PUT /users/*" or "XACK orders".

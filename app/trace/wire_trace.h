@@ -55,6 +55,7 @@ struct ClientFacts {
   /// A known bug of the client library, which no program can avoid, has stopped the consumer.
   bool is_stopped_by_library = false;
   std::string_view library_bug{};
+  std::int64_t deliveries_max = INT64_MAX;  // Its server gives a message up after so many.
 };
 
 /// A request from the program to a server other than Kafka, a message that such a server pushes, or

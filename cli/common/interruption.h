@@ -27,12 +27,16 @@ class Interruption {
 
   bool requested() const { return requested_ != 0; }
 
+  /// If set, the signal handler calls this at the first request.
+  static inline std::atomic<void (*)()> on_request{};
+
  private:
   // Signals within the first second count as one request, because timeout(1) and job schedulers
   // signal both the process and its group.
   static void on_signal(int number) {
     const auto now = std::chrono::steady_clock::now();
     if (requested_ == 0) requested_at_ = now;
+    if (requested_ == 0 && on_request != nullptr) on_request.load()();
     requested_ = 1;
     if (now - requested_at_.load() < std::chrono::seconds(1)) return;
     std::signal(number, SIG_DFL);

@@ -34,6 +34,7 @@ Result<harness::Failure> investigate_in_terminal(harness::Failure failure,
     progress.show(runs, ", " + std::string(doing));
   };
   options.stop = [&, also = options.stop] { return interruption.requested() || also(); };
+  options.is_interrupted = [&] { return interruption.requested(); };
   return harness::investigate(std::move(failure), options);
 }
 

@@ -118,6 +118,7 @@ void describe(Fields& fields, Program& program) {
   fields.add("input_time", program.input_time, fixed);
   fields.add("input_until", program.input_until, fixed);
   fields.add("input_waits", program.input_waits, fixed);
+  fields.add("input_flows", program.input_flows, fixed);
   fields.add("input_transactions", program.input_transactions, fixed);
   fields.add("input_gaps", program.input_gaps, fixed);
   fields.add("input_turns", program.input_turns, fixed);

@@ -121,6 +121,8 @@ struct ApplicationKeys {
   /// Whether the last part of the input waits for the end of the faults. By default it does, unless
   /// a fault waits for a request that only that part causes.
   std::optional<bool> input_waits;
+  /// Most of the input, and the first round of the clients, is spread until `input_until`.
+  bool input_flows = false;
   /// The input also has transactions that stay open for a while, and are then aborted.
   bool input_transactions = false;
   bool input_gaps = false;  // Compaction has left gaps between the first input records.

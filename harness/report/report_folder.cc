@@ -19,6 +19,7 @@ namespace {
 constexpr const char* test_key_file = ".faultline-test";
 constexpr const char* test_lock_file = ".faultline-lock";
 constexpr const char* stale_folder = "stale";
+constexpr const char* further_failure_prefix = "failure-";
 constexpr std::size_t test_key_bytes_max = 256;
 
 /// A report without a key is from another command, and any test may replace it.
@@ -94,6 +95,16 @@ Result<std::unique_ptr<ReportFolder>> ReportFolder::reserve(const std::filesyste
   return folder;
 }
 
+std::filesystem::path ReportFolder::path_of_failure(std::size_t index) const {
+  return index == 0 ? path_ : path_ / (further_failure_prefix + std::to_string(index + 1));
+}
+
+std::vector<std::string> ReportFolder::temporary_paths() const {
+  std::vector<std::string> paths{(path_ / test_lock_file).string()};
+  paths.insert(paths.end(), created_.rbegin(), created_.rend());
+  return paths;
+}
+
 // If the folder cannot be made, that is reported when there is a report to write.
 void ReportFolder::create(const std::filesystem::path& folder) {
   std::error_code ignored;
@@ -114,6 +125,8 @@ Result<> ReportFolder::visit(const std::filesystem::path& folder) {
   if (path_.empty() && std::filesystem::exists(folder, ignored))
     TRY(prepare_artifact_folder(folder));
   TRY(move_to_stale(folder));
+  for (const std::filesystem::path& further : folders_with_prefix(folder, further_failure_prefix))
+    TRY(move_to_stale(further));
   if (!path_.empty()) return {};
 
   path_ = folder;
@@ -142,6 +155,8 @@ Result<> ReportFolder::keep_new_report() {
   for (const std::filesystem::path& stale : std::exchange(stale_, {})) {
     remove_artifact(stale);
     remove_folder_without_outputs(stale);
+    if (stale.parent_path().filename().string().starts_with(further_failure_prefix))
+      remove_folder_without_outputs(stale.parent_path());
   }
   return save_output(path_ / test_key_file, key_);
 }

@@ -3,6 +3,7 @@
 //
 //   app-report/             the report of the first test that has failed
 //   app-report/test-KEY/    that of another test, or of one that runs at the same time
+//   app-report/failure-2/   a further failure of the same search
 //   app-report/stale/       what a test had reported before it was run again
 //
 // A program can see these folders: Python lists its working directory, and one more name there
@@ -32,6 +33,10 @@ class ReportFolder {
   ~ReportFolder();
 
   const std::filesystem::path& path() const { return path_; }
+  /// Returns the folder of the failure with that index. That of the first one is path().
+  std::filesystem::path path_of_failure(std::size_t index) const;
+  /// Returns the file and the folders that the destructor tries to remove, in that order.
+  std::vector<std::string> temporary_paths() const;
   /// The folders to which earlier reports of this test were moved.
   const std::vector<std::filesystem::path>& stale() const { return stale_; }
   /// Returns whether the wanted folder has the report of a test with another key.

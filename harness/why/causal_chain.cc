@@ -14,6 +14,7 @@ namespace {
 
 // The maximum number of links of each kind that a chain shows.
 constexpr std::size_t most_faults = 8;
+constexpr std::size_t most_faults_of_program = 24;  // Its failure may need a long series of them.
 constexpr std::size_t most_of_trail = 12;
 constexpr std::size_t most_alarming = 4;
 constexpr std::size_t most_reactions = 8;
@@ -259,7 +260,8 @@ class ChainMaker {
       if (links_[index].event.role == Role::fault)
         ranked.emplace(distance(links_[index].event), index);
     }
-    take_first(ranked, chosen_.size() + most_faults);
+    const bool is_of_program = !violation_.groups.empty();
+    take_first(ranked, chosen_.size() + (is_of_program ? most_faults_of_program : most_faults));
   }
 
   template <class Rank>

@@ -42,6 +42,7 @@ class Explainer {
   /// whose violations have leads overrides this.
   virtual void add_code(std::span<const CodeLeads> /*leads*/, const Scenario& /*sampled*/,
                         std::uint64_t /*seed*/, unsigned /*jobs*/,
+                        const std::function<bool()>& /*is_interrupted*/,
                         reports::Explanation& /*explanation*/) const {}
 
   /// Adds the listeners that the page needs to `options`. `record` comes from an earlier run of the

@@ -26,6 +26,7 @@ Result<Shrunk> shrink_failure(const Failure& found, const InvestigateOptions& op
                                       now.faults, now.what),
                           now.runs);
   };
+  search.is_out_of_time = options.is_out_of_time;
   search.stop = [&] {
     return options.stop() || (options.shrinking == Shrinking::within_budget &&
                               std::chrono::steady_clock::now() >= deadline);
@@ -130,7 +131,8 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
     const auto& leads = recorded.record.violation_of(failure.rule)->leads;
     if (!leads.empty() && options.takes_stack_trace)
       explainer_of(recorded.sampled)
-          .add_code(leads, recorded.sampled, failure.seed, options.jobs, explanation);
+          .add_code(leads, recorded.sampled, failure.seed, options.jobs, options.is_interrupted,
+                    explanation);
     options.on_stack_trace(failure);
   }
 

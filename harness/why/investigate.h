@@ -88,6 +88,9 @@ struct InvestigateOptions {
   std::function<void(const Failure& so_far)> on_stack_trace = [](const Failure&) {};
   /// Returns whether to stop now and report the results so far.
   std::function<bool()> stop = [] { return false; };
+  std::function<bool()> is_out_of_time = [] { return false; };  // See ShrinkOptions.
+  /// Ends the replays for stack traces, which `stop` does not.
+  std::function<bool()> is_interrupted = [] { return false; };
 };
 
 /// Returns the shrunk failure with its explanation. If the run breaks no rule, investigates the

@@ -208,6 +208,7 @@ std::string render_report(const Summary& summary, const Diagram& diagram) {
        {"further", further_groups_html(groups)},
        {"sequences", sequences_html(summary.explanation.sequences)},
        {"stack", stack_html(summary.explanation.stack)},
+       {"threads", threads_html(summary.explanation.threads)},
        {"setting", stack_html(summary.explanation.setting)},
        {"changes", output_changes_html(diagram)},
        {"transcript", transcript_html(diagram, chain)},

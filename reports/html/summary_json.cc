@@ -67,6 +67,7 @@ void list_fields(const JsonFields& field, Explanation& it) {
   field("whole", it.whole)("runs", it.runs)("complete", it.complete)("fix", it.fix);
   field("history", it.history)("stack", it.stack);
   if (field.reading || it.setting) field("setting", it.setting);
+  if (field.reading || !it.threads.empty()) field("threads", it.threads);
   if (field.reading || it.groups.size() > 1) field("groups", it.groups);
   if (field.reading || !it.sequences.empty()) field("sequences", it.sequences);
 }

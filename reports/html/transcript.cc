@@ -150,6 +150,16 @@ std::string stack_html(const std::optional<StackTrace>& stack) {
   return html;
 }
 
+std::string threads_html(std::span<const StackTrace> threads) {
+  std::string html;
+  for (const StackTrace& thread : threads) {
+    std::string frames;
+    for (const StackFrame& frame : thread.frames) frames += frame_text(frame) + "\n";
+    html += element("p", thread.heading) + (frames.empty() ? "" : element("pre", frames));
+  }
+  return html;
+}
+
 std::string further_groups_html(std::span<const CauseGroup> groups) {
   std::string html;
   const auto add = [&](const std::string& title, const std::string& content) {

@@ -17,6 +17,7 @@ std::string transcript_html(const Diagram& diagram, std::span<const Cause> chain
 std::string output_changes_html(const Diagram& diagram);
 std::string history_html(const std::optional<RecordHistory>& known);
 std::string stack_html(const std::optional<StackTrace>& stack);
+std::string threads_html(std::span<const StackTrace> threads);
 /// Returns a section for each group but the first, which the rest of the page describes.
 std::string further_groups_html(std::span<const CauseGroup> groups);
 

@@ -125,6 +125,7 @@ Result<Exit> Supervisor::run_to_end(const Command* other, FileWatcher* file_watc
   while (!scheduler_.end) {
     if (other != nullptr) TRY(await_file_changes());
     read_clocks();
+    handlers_.processes.signal_next_handler(/*do_all_wait=*/false);
     wake_threads(may_files_be_ready);
     if (Thread* thread = scheduler_.choose_thread()) {
       run_turn(*thread);
@@ -134,6 +135,7 @@ Result<Exit> Supervisor::run_to_end(const Command* other, FileWatcher* file_watc
       continue;
     }
 
+    if (handlers_.processes.signal_next_handler(/*do_all_wait=*/true)) continue;
     may_files_be_ready = TRY(idle());
   }
 

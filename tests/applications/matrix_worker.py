@@ -106,6 +106,28 @@ def acks_before_refused_letter():
     acks_before_dead_letter(422)
 
 
+def ignores_refused_letter():
+    server = redis_server()
+    for order, acknowledge in orders(server):
+        try:
+            call("POST", "/charges", order)
+        except urllib.error.HTTPError:
+            server.pipeline(transaction=False).rpush("dead", order).execute(raise_on_error=False)
+        acknowledge()
+
+
+def counts_all_failures():
+    server, failures = redis_server(), 0
+    for order, acknowledge in orders(server):
+        try:
+            call("POST", "/charges", order)
+        except Exception:
+            if (failures := failures + 1) == 4:
+                sys.exit(1) if IS_FIXED else time.sleep(10**7)
+        print("done", order)
+        acknowledge()
+
+
 def drops_updates():
     import confluent_kafka
 

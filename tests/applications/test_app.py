@@ -705,7 +705,7 @@ class App(AppCase):
         self.assertTrue(held["deterministic"])
         self.assertEqual(
             ([name for name, row in held["faults"].items() if not row["runs"]], held["untried"]),
-            (["random"], []),
+            (["storm"], []),
         )
 
     @pytest.mark.ci

@@ -107,3 +107,27 @@ class Databases(WithWorker):
             self.assertEqual(cells_of(result, "failed"), {cell})
             self.assertEqual(result["failure"]["mistake"], "redis-ack-after-failure")
             self.assertNotIn("SELECT upper", str(result["matrix"]))
+
+
+class Storms(WithWorker):
+    BREAKS = (*PRINTS, *PAYS, "--faults", "lost-response")
+
+    @pytest.mark.ci
+    def test_a_count_that_is_never_reset_needs_a_storm(self):
+        result = self.search(3, self.BREAKS, "counts_all_failures")
+        self.assertEqual(result["faults"]["storm"]["failures"], 1)
+        self.assertEqual(result["failure"]["faults"], 4)
+        # The storm goes on to break the connection to Redis, which is not why it has stalled.
+        self.assertNotIn("never subscribed", result["text"])
+
+    @pytest.mark.nightly(every=3)
+    def test_a_program_may_give_up_and_exit(self):
+        result = self.search(0, self.BREAKS, "counts_all_failures", "fixed")
+        self.assertEqual((result["storms"], result["warnings"]), (2, ["crash"]))
+
+    @pytest.mark.nightly(every=3)
+    def test_a_dead_letter_gets_the_errors_of_its_server(self):
+        options = (*CHARGES, "--faults", "lasting-error", "--skip-faults", "storm")
+        result = self.search(1, options, "ignores_refused_letter")
+        cell = ("redis-0: RPUSH dead", "provoked", "lasting-error")
+        self.assertEqual(cells_of(result, "failed"), {cell})

@@ -319,9 +319,9 @@ class ProjectFile(InProject):
         options = set(
             re.findall(r"^  (?:-\w,)?(--[a-z-]+)", self.command(0, "app", "-h").stdout, re.M)
         )
-        # The file has nine keys of its own, and lacks --help, --file, --trust-checkout, --test,
+        # The file has ten keys of its own, and lacks --help, --file, --trust-checkout, --test,
         # --exec and --merge.
-        self.assertEqual(len(keys) - 9, len(options) - 6)
+        self.assertEqual(len(keys) - 10, len(options) - 6)
 
         page = (DOCS / "options.md").read_text()
         examples = dict(re.findall(r"^\| `(\w+) = (.*?)` \|", page, re.M))

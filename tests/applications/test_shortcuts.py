@@ -50,7 +50,7 @@ class Verdicts(AppCase):
         for key in "runs", "faults", "behaviours", "shortcuts", "conditions":
             self.assertEqual(one[key], three[key])
         self.assertGreater(one["shortcuts"]["batched"], one["required_runs"] / 2)
-        self.assertIn(one["runs"] - one["required_runs"], range(10, 21))
+        self.assertIn(one["storms"], range(4, 7))
 
     @pytest.mark.nightly(every=3)
     def test_each_shortcut_can_be_turned_off(self):

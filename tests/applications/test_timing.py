@@ -58,7 +58,7 @@ class Slow(Timing):
         for options in ((), ("--no-batching",)):
             kinds = self.search(0, "stops", "faulty", *STOPS, *options)["faults"]
             warned = {name for name, kind in kinds.items() if "stop-duplicates" in kind["warnings"]}
-            self.assertEqual(warned - {"random"}, {"sigterm"})
+            self.assertEqual(warned - {"storm"}, {"sigterm"})
         self.tell_apart("stops", "after a mere SIGTERM", *STOPS, "--fail-on", "stop-duplicates")
 
     def test_an_instance_that_has_read_nothing_excuses_no_wrong_value(self):

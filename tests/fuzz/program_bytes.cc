@@ -1,5 +1,8 @@
 // Treats arbitrary bytes as a line of a program's input, as a line or a record of its output, and
 // as its requests in each protocol.
+#include <sstream>
+
+#include "app/explain/stalled_threads.h"
 #include "app/protocols/debugger_wire.h"
 #include "app/protocols/http2_holder.h"
 #include "app/protocols/wire_protocol.h"
@@ -81,6 +84,17 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   add_printed_operation(system, "client-0", text, {});
   (void)history_lines(system);
   (void)with_request_ids(halves[0], system);
+
+  std::vector<harness::ThreadDump> dumps;
+  for (const std::string& half : halves) {
+    std::vector<std::string> lines{"Thread 1"};
+    std::istringstream stream(half);
+    for (std::string line; std::getline(stream, line);) lines.push_back(line);
+    dumps.push_back(harness::read_thread_dump(lines, [](auto&, auto) { return std::nullopt; }));
+  }
+  const auto threads = harness::compare_threads({&dumps[0], 1}, {&dumps[1], 1});
+  (void)stacks_of_stall(threads);
+  (void)signature_of_stall(threads);
 
   harness::SecretMask mask;
   mask.add_secret(halves[0].substr(0, 100));

@@ -12,33 +12,29 @@
 
 #include "app/cli/app/app_result.h"
 #include "app/cli/app/app_scenario.h"
+#include "app/cli/app/failure_output.h"
+#include "app/cli/app/failure_report.h"
+#include "app/cli/app/prompt_exit.h"
 #include "app/cli/app/shards.h"
 #include "app/explain/rules.h"
 #include "app/model/applications.h"
 #include "app/plan/control_runs.h"
-#include "app/plan/retarget.h"
-#include "app/search/less_load.h"
 #include "app/system.h"
 #include "cli/common/colour.h"
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
-#include "cli/testing/why.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/masked_output.h"
+#include "harness/campaign/output_files.h"
 #include "harness/report/report_folder.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "reports/explanation_text.h"
 #include "reports/json_text.h"
 #include "reports/text.h"
 #include "sim/process/copies.h"
 
 namespace faultline::cli {
 namespace {
-
-constexpr Duration app_shrinking_time = 10s;
-// Each fault of a batch that the shrinker tries to leave out costs a whole run.
-constexpr Duration batch_shrinking_time = 2min;
 
 bool is_default(harness::FaultCategory kind, const harness::Scenario& scenario) {
   using enum harness::FaultCategory;
@@ -50,17 +46,22 @@ bool is_default(harness::FaultCategory kind, const harness::Scenario& scenario) 
          std::ranges::any_of(programs_of(scenario), writes);
 }
 
+bool wants_only_storms(const AppOptions& options) {
+  return options.faults.size() == 1 && options.faults.front() == "storm";
+}
+
 /// Returns the fault kinds that the options select. Combinations are left out.
 Result<std::vector<harness::FaultCategory>> chosen_categories(const AppOptions& options,
                                                               const harness::Scenario& scenario) {
-  std::vector<std::string_view> known;
+  std::vector<std::string_view> known{"storm"};
+  const bool takes_defaults = options.faults.empty() || wants_only_storms(options);
   std::vector<harness::FaultCategory> categories;
   for (const harness::CategoryInfo& kind : harness::fault_categories()) {
     if (kind.is_combination()) continue;
     known.push_back(kind.name);
     const bool is_implied = kind.category == harness::FaultCategory::repeat
                                 ? options.idempotent
-                                : options.faults.empty() && is_default(kind.category, scenario);
+                                : takes_defaults && is_default(kind.category, scenario);
     if ((is_implied || std::ranges::count(options.faults, kind.name) > 0) &&
         std::ranges::count(options.skipped_faults, kind.name) == 0)
       categories.push_back(kind.category);
@@ -132,6 +133,19 @@ std::string progress_text(const harness::SearchProgress& progress) {
   return parts.empty() ? "making the first run" : fmt::format("{}", fmt::join(parts, ", "));
 }
 
+std::string printed_by(const std::function<void(std::FILE*)>& print) {
+  const auto append = [](void* text, const char* data, std::size_t size) {
+    static_cast<std::string*>(text)->append(data, size);
+    return static_cast<ssize_t>(size);
+  };
+  std::string text;
+  std::FILE* stream = ::fopencookie(&text, "w", {nullptr, append, nullptr, nullptr});
+  ENSURE(stream != nullptr);
+  print(stream);
+  std::fclose(stream);
+  return text;
+}
+
 class AppTest {
  public:
   explicit AppTest(const AppOptions& options) : options_(options), result_{options} {}
@@ -139,22 +153,17 @@ class AppTest {
   ExitCode run() {
     if (!prepare_ci(options_.ci)) return ExitCode::usage;
     sim::process::use_copies(!options_.no_copies);
+    std::optional<PromptExit> exit(std::in_place, ending_in_baseline());
     const harness::BaselineCheck searched = search();
     progress_.reset();
+    // The signal itself may have made a baseline fail.
+    if (!searched && interruption_.requested()) PromptExit::exit_now();
+    if (searched) report();
+    exit.reset();
     if (!searched) return give_up(searched.error());
 
-    // The verdict comes first, because the replays for a report may be interrupted or killed.
-    if (result_.search.worst) result_.finding = result_.search.worst->result.findings.front();
     result_.seconds = seconds();
-    if (result_.search.worst)
-      save_verdict_early(options_.ci, "app", test_cases_of(result_), seconds());
-    print_verdict(text_file(), result_);
-    if (result_.search.worst) explain(with_least_load(*result_.search.worst));
-
-    keep_files();
-    result_.stale_reports = stale_reports();
-    result_.seconds = seconds();
-    print_ending(text_file(), result_);
+    print_rest(text_file());
     if (options_.json) fmt::print("{}\n", reports::json_text(result_json(result_), 2));
     return tell_ci(options_.ci, "app", test_cases_of(result_), seconds(), result_.exit_code());
   }
@@ -166,12 +175,111 @@ class AppTest {
 
   std::FILE* text_file() const { return options_.json ? stderr : stdout; }
 
-  void print_now(const std::string& text) const {
-    // The progress line of the replays must not stay before the text.
-    if (::isatty(STDERR_FILENO) == 1) fmt::print(stderr, "\r\033[K");
-    fmt::print(text_file(), "{}", text);
-    std::fflush(text_file());
+  // --- the output ---
+  //
+  // Its parts are the verdict, and then the heading and the ending of each failure. The verdict
+  // comes first, because the replays for a report may be interrupted or killed.
+
+  void print_part(std::FILE* to, std::size_t part) const {
+    if (part == 0) print_verdict(to, result_);
+    if (part > 0) fmt::print(to, "{}", failure_ending(to, result_.failures[part - 1], result_));
+    fmt::print(to, "{}", failure_heading(part, result_));
   }
+
+  void print_rest(std::FILE* to) const {
+    for (std::size_t part = parts_printed_; part == 0 || part < result_.failures.size(); ++part)
+      print_part(to, part);
+    print_ending(to, result_);
+  }
+
+  PreparedEnding ending_with(ExitCode code, const std::string& text,
+                             const nlohmann::ordered_json& json,
+                             std::span<const reports::TestCase> cases) const {
+    PreparedEnding ending{code, text, "", reports::junit_xml("app", cases, seconds()),
+                          options_.ci.junit};
+    if (options_.json)
+      ending.errors = std::exchange(ending.out, reports::json_text(json, 2) + "\n");
+    if (options_.ci.github) ending.errors += reports::github_annotations("app", cases);
+    if (folder_ != nullptr) ending.temporary_paths = folder_->temporary_paths();
+    return ending;
+  }
+
+  PreparedEnding ending_in_baseline() const {
+    const std::string reason = "interrupted during the baselines";
+    const reports::TestCase only{"without faults", "", reports::TestCase::Status::error,
+                                 "incomplete", reason};
+    return ending_with(ExitCode::interrupted, "incomplete: " + reason + "\n",
+                       {{"verdict", "incomplete"},
+                        {"exit_code", static_cast<int>(ExitCode::interrupted)},
+                        {"violated", false},
+                        {"stopped_by", name_of(harness::StopReason::interrupted)},
+                        {"reason", reason}},
+                       {&only, 1});
+  }
+
+  /// Makes the change, which may print. Ctrl-C then ends the test with what is left to print.
+  void checkpoint(const std::function<void()>& change) {
+    PromptExit::prepare([&] {
+      result_.seconds = seconds();
+      change();
+      result_.stale_reports = stale_reports();
+      return ending_with(result_.exit_code(), printed_by([this](std::FILE* to) { print_rest(to); }),
+                         result_json(result_), test_cases_of(result_));
+    });
+  }
+
+  /// Runs in real time are not reproducible, so they get no scenario and no report.
+  void take_search(const harness::AppSearch& search) {
+    checkpoint([&] {
+      for (const ReportedFailure& one : result_.failures) {
+        if (!one.scenario_file.empty()) harness::remove_output(one.scenario_file);
+      }
+      result_.set_search(search);
+      for (std::size_t index = 0; index < result_.failures.size() && !options_.tested.real_time;
+           ++index)
+        save_scenario_of(result_.failures[index], folder_->path_of_failure(index));
+    });
+  }
+
+  void report() {
+    if (result_.search.worst)
+      save_verdict_early(options_.ci, "app", test_cases_of(result_), seconds());
+    const auto print = [this](const std::string& text) {
+      // The progress line of the replays must not stay before the text.
+      if (::isatty(STDERR_FILENO) == 1) fmt::print(stderr, "\r\033[K");
+      checkpoint([&] { fmt::print(text_file(), "{}", text); });
+    };
+
+    for (std::size_t index = 0; index < result_.failures.size() && !options_.tested.real_time;
+         ++index) {
+      ReportedFailure& failure = result_.failures[index];
+      // All that is printed about a storm comes from its shrunk run.
+      const bool is_storm = failure.example.result.failing_batch.empty() &&
+                            failure.example.result.injected.size() > harness::telling_faults_max;
+      const auto print_heading = [this] { print_part(text_file(), parts_printed_++); };
+      std::string held;
+      if (is_storm)
+        fmt::print(stderr, "progress: shrinking a failed storm: {}\n", failure.finding.impact);
+      if (!is_storm) checkpoint(print_heading);
+      write_report_of(
+          failure, result_,
+          {folder_->path_of_failure(index), [this] { return interruption_.requested(); },
+           [&](const std::string& text) {
+             if (is_storm) held += text;
+             print(is_storm ? "" : text);
+           }});
+      if (is_storm) checkpoint(print_heading);
+      print(held);
+      checkpoint([&] {
+        const Result<> kept =
+            result_.failures[index].report ? folder_->keep_new_report() : Result<>();
+        if (!kept) fmt::print(stderr, "--out {}\n", kept.error().detail);
+      });
+    }
+    keep_files();
+  }
+
+  // --- the search ---
 
   std::string kept_folder() const { return kept_folder_of(options_, folder_->path()); }
 
@@ -198,6 +306,7 @@ class AppTest {
 
     folder_ =
         TRY(harness::ReportFolder::reserve(options_.out, report_key_of(options_, fault_free)));
+    PromptExit::prepare([this] { return ending_in_baseline(); });
     TRY(prepare_kept_folder(options_, kept_folder()));
     result_.program = spec_of(fault_free).programs.front();
     result_.conditions = fault_free.system->conditions(fault_free);
@@ -223,7 +332,6 @@ class AppTest {
               : "the program sent no request to Kafka; point it at "
                 "$KAFKA_BOOTSTRAP_SERVERS or localhost:9092");
 
-    interruption_.emplace();
     const harness::AppSearchOptions how = search_options();
     harness::FaultPlan draft = plan_for(fault_free, categories);
     draft.keep_only(shard);
@@ -243,7 +351,7 @@ class AppTest {
       harness::keep_public(saved);
       TRY(harness::save_text(options_.save, saved));
     }
-    result_.search = search_app(plan, how, early);
+    take_search(search_app(plan, how, early));
     return {};
   }
 
@@ -255,6 +363,8 @@ class AppTest {
                           options_.fatal_faults, options_.thorough});
     harness::FaultPlan plan = plan_faults(settings, result_.irregular, categories);
     if (options_.faults.empty()) drop_kinds_without_subject(plan);
+    if (wants_only_storms(options_)) plan.keep_only_storms();
+    if (std::ranges::count(options_.skipped_faults, "storm") > 0) plan.storms = 0;
     return plan;
   }
 
@@ -276,12 +386,14 @@ class AppTest {
                  kept_folder()},
         .runner = harness::real_runner(),
         .seconds = [this] { return seconds(); },
-        .is_interrupted = [this] { return interruption_->requested(); },
+        .is_interrupted = [this] { return interruption_.requested(); },
         .on_progress =
             [this](const harness::SearchProgress& progress) {
               progress_->show_text(progress_text(progress));
             },
-        .on_failure = on_failure};
+        .on_failure = on_failure,
+        .on_checkpoint = std::bind_front(&AppTest::take_search, this),
+        .known = {options_.keep_going, options_.accepted}};
   }
 
   /// Runs the program without faults on input with aborted transactions and gaps from compaction.
@@ -354,100 +466,17 @@ class AppTest {
     return tell_ci(options_.ci, "app", std::span(&only, 1), seconds(), ExitCode::safety_violated);
   }
 
-  harness::FailedRun with_least_load(const harness::FailedRun& failed) {
-    const std::int64_t clients = result_.prepared->baselines.front().trace.system->clients_started;
-    const std::int64_t load =
-        clients > 0 ? clients : static_cast<std::int64_t>(result_.prepared->input_size());
-    const auto deadline = std::chrono::steady_clock::now() + 2 * app_shrinking_time;
-    const std::optional<harness::FailedRun> smaller = with_less_load(
-        failed, load, harness::real_runner(),
-        [&] { return interruption_->requested() || std::chrono::steady_clock::now() > deadline; });
-    if (!smaller) return failed;
-
-    result_.finding = smaller->result.findings.front();
-    print_now(fmt::format("\nIt also fails with {} of the {} {}:\n",
-                          *system_owner(smaller->scenario)->input_limit, load,
-                          clients > 0 ? "clients" : "requests"));
-    return *smaller;
-  }
-
-  // Shrinks the failed run and writes its report. Runs in real time are not reproducible, so
-  // they get no report.
-  void explain(const harness::FailedRun& failed) {
-    if (options_.tested.real_time) return;
-
-    const auto deadline =
-        std::chrono::steady_clock::now() +
-        (failed.result.failing_batch.empty() ? app_shrinking_time : batch_shrinking_time);
-    harness::Failure found{
-        .scenario = harness::as_saved_failure(
-            harness::sample(failed.scenario, failed.seed).scenario, failed.result.injected),
-        .seed = failed.seed,
-        .rule = result_.finding.rule,
-        .program = options_.program,
-        .matrix = result_.search.matrix};
-    using enum harness::InvestigateOptions::Shrinking;
-    harness::InvestigateOptions how{
-        .shrinking = to_the_end, .out = folder_->path(), .jobs = options_.jobs, .max_tries = 1};
-    how.stop = [&] { return std::chrono::steady_clock::now() > deadline; };
-    how.on_chain = [this](const harness::Failure& so_far) {
-      print_now("\n" + (so_far.shrunk ? so_far.origin + "\n" : "") +
-                reports::causes_text(so_far.explanation));
-    };
-    how.on_stack_trace = [this](const harness::Failure& so_far) {
-      print_now(reports::stack_and_fix_text(so_far.explanation));
-      result_.has_printed_fix = true;
-    };
-    // A failure with a single fault cannot be shrunk further.
-    const bool is_targeted = failed.scenario.chaos.families.empty();
-    if (result_.search.is_interrupted() || (is_targeted && found.scenario.faults.size() <= 1))
-      how.shrinking = none;
-    // The shrinker keeps only the first mistake.
-    const auto has_fix = [](const reports::CauseGroup& group) { return !group.fix.empty(); };
-    const std::span groups(result_.finding.groups);
-    if (!groups.empty() && std::ranges::any_of(groups.subspan(1), has_fix)) how.shrinking = none;
-
-    Result<harness::Failure> known = investigate_in_terminal(found, how);
-    // Even a fault that was not injected can change the timing of the input.
-    if (!known && known.error() == Errc::not_found) {
-      found.scenario.faults = harness::sample(failed.scenario, failed.seed).scenario.faults;
-      known = investigate_in_terminal(found, how);
-    }
-    if (!known && known.error() == Errc::cancelled) {
-      how.shrinking = none;
-      how.stop = [] { return false; };
-      known = investigate_in_terminal(found, how);
-    }
-    // Errc::not_found means that the same seed gave another verdict, or that the simulator crashed
-    // while recording the run.
-    if (!known && known.error() == Errc::not_found && !interruption_->requested())
-      result_.search.is_deterministic = false;
-    if (!known) return fmt::print(stderr, "no report: {}\n", known.error().detail);
-    result_.failure = *std::move(known);
-    if (const Result<> kept = folder_->keep_new_report(); !kept)
-      fmt::print(stderr, "--out {}\n", kept.error().detail);
-    const bool is_same_run = result_.failure->recorded_hash == failed.result.hash;
-    const bool has_same_faults =
-        !result_.failure->shrunk && options_.keep_from != "all" &&
-        found.scenario.faults == harness::sample(failed.scenario, failed.seed).scenario.faults;
-    if (is_same_run || has_same_faults)
-      result_.search.is_deterministic = is_same_run && result_.search.is_deterministic != false;
-    if (is_same_run) return;
-
-    // Shrinking has changed the run, and with it the counts and maybe the cause.
-    const std::vector<harness::AppFinding> shrunk =
-        harness::run_and_check(result_.failure->scenario, result_.failure->seed).whole.findings;
-    const auto same = std::ranges::find(shrunk, result_.finding.rule, &harness::AppFinding::rule);
-    if (same != shrunk.end()) result_.finding = *same;
-  }
-
   // The search has already saved the files of all runs, if it was asked to.
   void keep_files() {
-    if (options_.keep.empty() || (options_.keep_from != "all" && !result_.failure)) return;
-    result_.kept_folder = kept_folder();
-    if (options_.keep_from != "all")
-      harness::run_and_check(result_.failure->scenario, result_.failure->seed,
-                             {options_.keep, result_.kept_folder + "/failure"});
+    if (options_.keep.empty()) return;
+    if (options_.keep_from == "all") result_.kept_folder = kept_folder();
+    for (std::size_t index = 0; index < result_.failures.size(); ++index) {
+      const std::optional<harness::Failure>& report = result_.failures[index].report;
+      if (!report || options_.keep_from == "all") continue;
+      result_.kept_folder = kept_folder();
+      const std::string name = index == 0 ? "/failure" : fmt::format("/failure-{}", index + 1);
+      harness::run_and_check(report->scenario, report->seed, {options_.keep, kept_folder() + name});
+    }
 
     std::error_code ignored;
     for (std::filesystem::recursive_directory_iterator entry(result_.kept_folder, ignored), end;
@@ -466,7 +495,8 @@ class AppTest {
   AppResult result_;
 
   std::optional<Progress> progress_{std::in_place, "runs"};
-  std::optional<Interruption> interruption_;  // From the first run with faults to the end.
+  const Interruption interruption_;
+  std::size_t parts_printed_ = 0;
   bool has_told_failure_ = false;
   bool has_told_suspicion_ = false;
 };

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "app/model/failure_id.h"
 #include "app/project/system_tables.h"
 #include "cli/common/ci_output.h"
 #include "harness/programs/program.h"
@@ -43,6 +44,8 @@ struct AppOptions {
   bool fatal_faults = false;
   bool idempotent = false;  // Adds the kind `repeat` to the default ones.
   bool thorough = false;
+  bool keep_going = false;
+  std::vector<harness::AcceptedFailure> accepted;
   std::string shard;   // I/N, or empty.
   bool merge = false;  // If set, the command's words are the JSON files of shards.
   /// Without these two, all required runs are made, however long they take, and a few more.
@@ -62,6 +65,9 @@ struct AppOptions {
   bool json = false;
   CiOptions ci;
 
+  /// The name of the test in faultline.toml, which may be empty. Unset without such a file.
+  std::optional<std::string> test_name;
+  bool is_narrowed = false;  // The command line leaves out runs that the test would have.
   /// For a test of faultline.toml: a command that runs another one with the test's variables.
   std::string exec_prefix;
   /// A project file that was found, and not named, may set `real_time` only with --real-time.

@@ -7,14 +7,13 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "app/cli/app/accepted.h"
+#include "app/cli/app/failure_output.h"
 #include "app/cli/app/unchecked.h"
 #include "app/explain/rules.h"
 #include "app/explain/traffic_text.h"
-#include "base/shell_quote.h"
 #include "cli/common/colour.h"
-#include "cli/testing/consent.h"
 #include "harness/scenario/text_values.h"
-#include "reports/explanation_text.h"
 #include "reports/text.h"
 
 namespace faultline::cli {
@@ -35,18 +34,10 @@ std::string abridged(std::span<const std::string> names, std::size_t columns) {
   return text;
 }
 
-/// Returns the application that has failed, or else the application from the command line.
-const harness::Program& subject_of(const AppResult& result) {
-  for (const harness::Baseline& baseline : result.prepared->baselines) {
-    if (baseline.expectation.program.name == result.finding.application)
-      return baseline.expectation.program;
-  }
-  return result.program;
-}
-
 std::string summary_of(const AppResult& result) {
   const AppSearch& search = result.search;
-  if (search.worst) return result.finding.impact;
+  if (result.failures.size() > 1) return count_text(result.failures.size(), "distinct failure");
+  if (search.worst) return result.finding().impact;
 
   std::string text = count_text(search.runs, "run") + " with faults";
   if (search.required_left > 0)
@@ -54,13 +45,16 @@ std::string summary_of(const AppResult& result) {
                        count_text(search.required, "required run"));
   if (const std::uint64_t inconclusive = sum_of(search, &KindResult::inconclusive))
     text += fmt::format(" ({} inconclusive)", inconclusive);
+  if (const std::uint64_t storms = storms_in(search))
+    text += ", including " + count_text(storms, "storm");
   text += fmt::format(", {:.0f} s", result.seconds);
   if (!result.options.shard.empty()) text += ", in shard " + result.options.shard;
   if (result.exit_code() == ExitCode::ok) return text;
 
   if (search.is_interrupted() && search.is_cut_short) text += ", then interrupted";
   const std::size_t untried = untried_kinds(search).size();
-  return (search.has_unconfirmed_failure ? "an unconfirmed failure in " : "no failure in ") + text +
+  const char* nothing = search.accepted.empty() ? "no failure in " : "only accepted failures in ";
+  return (search.has_unconfirmed_failure ? "an unconfirmed failure in " : nothing) + text +
          (untried == 0 ? "" : fmt::format("; {} of fault not tried", count_text(untried, "kind")));
 }
 
@@ -111,6 +105,7 @@ std::string result_of_kind(const KindResult& kind, const AppResult& result) {
   if (kind.inconclusive == kind.runs) return "inconclusive" + warnings_text(kind, result);
 
   std::string text = result.search.is_cut_short && !result.search.worst ? "no failure" : "held";
+  if (kind.accepted > 0) text = "an accepted failure in " + count_text(kind.accepted, "run");
   if (kind.required_made < kind.required) text += " so far";
   if (kind.inconclusive > 0) text += fmt::format(" ({} inconclusive)", kind.inconclusive);
   if (kind.partial > 0) text += fmt::format(" ({} compared only in part)", kind.partial);
@@ -147,6 +142,7 @@ std::string baseline_result(const AppResult& result) {
 
   const KindResult& repeated = result.search.baseline;
   if (repeated.example) parts.push_back(failure_text(repeated));
+  if (repeated.accepted > 0) parts.emplace_back("an accepted failure");
   return fmt::format("{}{}", fmt::join(parts, "; "), warnings_text(repeated, result));
 }
 
@@ -156,7 +152,7 @@ std::vector<KindResult> grouped(const std::vector<KindResult>& kinds, const AppR
                                 bool is_coarse = false) {
   const auto state_of = [&](const KindResult& kind) {
     return std::tuple(kind.group, kind.is_planned, kind.runs == 0, kind.runs == kind.inconclusive,
-                      is_coarse ? "" : warnings_text(kind, result),
+                      kind.accepted > 0, is_coarse ? "" : warnings_text(kind, result),
                       kind.example ? kind.example->findings.front().rule : "");
   };
   std::vector<KindResult> rows;
@@ -319,6 +315,10 @@ std::vector<std::string> warning_sentences(const AppResult& result) {
     sentences.push_back(fmt::format("{}: {}", name_of(info.warning), info.meaning));
   if (result.search.is_deterministic == false || result.search.preempted_runs > 0)
     sentences.emplace_back("a run was not deterministic");
+  // The merge says this for all shards together.
+  for (const reports::Row& row : accepted_rows(result)) {
+    if (result.options.shard.empty()) sentences.push_back(row.label + ": " + row.text);
+  }
   std::ranges::move(unchecked_sentences(result), std::back_inserter(sentences));
   return sentences;
 }
@@ -358,10 +358,6 @@ void print_repetition(std::FILE* to, const AppResult& result) {
   }
 }
 
-std::string report_path(const AppResult& result) {
-  return result.failure->written_to + "/report.html";
-}
-
 std::vector<reports::Row> shortcuts_of(const harness::AppSearch& search) {
   std::vector<reports::Row> rows;
   if (search.batched > 0) rows.push_back({"in a batch", count_text(search.batched, "fault")});
@@ -382,16 +378,12 @@ std::vector<reports::Row> shortcuts_of(const harness::AppSearch& search) {
   return rows;
 }
 
-std::string command_of(const AppResult& result) {
-  return shell_quote(result.options.program) + " run " + shell_quote(report_path(result)) + " " +
-         consent_option;
-}
-
 nlohmann::ordered_json row_json(const KindResult& kind) {
   nlohmann::ordered_json row{{"runs", kind.runs},
                              {"required", kind.required},
                              {"required_made", kind.required_made},
                              {"failures", kind.failures},
+                             {"accepted", kind.accepted},
                              {"inconclusive", kind.inconclusive},
                              {"warnings", nlohmann::ordered_json::object()}};
   for (const auto& [warning, runs] : kind.warnings)
@@ -410,58 +402,10 @@ nlohmann::ordered_json row_json(const KindResult& kind) {
   return row;
 }
 
-std::vector<reports::Row> cause_rows(const AppFinding& finding) {
-  if (finding.groups.size() < 2) return {{"cause", finding.cause}};
-  std::vector<reports::Row> rows;
-  for (const reports::CauseGroup& group : finding.groups)
-    rows.push_back({fmt::format("cause {}", rows.size() + 1), reports::group_text(group)});
-  return rows;
-}
-
-/// Returns a line for each cause that has a fix.
-std::string all_fixes_of(const AppFinding& finding) {
-  if (finding.groups.size() < 2) return finding.fix;
-  std::vector<std::string> lines;
-  for (std::size_t index = 0; index < finding.groups.size(); ++index) {
-    if (const std::string& fix = finding.groups[index].fix; !fix.empty())
-      lines.push_back(fmt::format("For cause {}: {}", index + 1, fix));
-  }
-  return fmt::format("{}", fmt::join(lines, "\n"));
-}
-
-void add_history_and_lines(nlohmann::ordered_json& json, const reports::CauseGroup& group) {
-  if (const std::optional<reports::RecordHistory>& history = group.history)
-    json["history"] = {{"subject", history->subject},
-                       {"baseline", history->baseline},
-                       {"run", history->run},
-                       {"first_difference", history->first_difference}};
-  for (const auto& [key, stack] : {std::pair("stack", group.stack), {"setting", group.setting}}) {
-    if (!stack) continue;
-    std::vector<std::string> frames;
-    for (const reports::StackFrame& frame : stack->frames) {
-      if (frame.is_own) frames.push_back(reports::frame_text(frame));
-    }
-    json[key] = {{"heading", stack->heading}, {"frames", frames}};
-  }
-}
-
-void add_causes(nlohmann::ordered_json& failure, std::span<const reports::CauseGroup> groups) {
-  if (!groups.empty()) add_history_and_lines(failure, groups.front());
-  failure["causes"] = nlohmann::ordered_json::array();
-  for (const reports::CauseGroup& group : groups) {
-    nlohmann::ordered_json& json = failure["causes"].emplace_back();
-    json = {{"records", group.records},
-            {"symptom", group.symptom},
-            {"cause", group.cause},
-            {"mistake", group.mistake},
-            {"fix", group.fix}};
-    add_history_and_lines(json, group);
-  }
-}
-
 reports::TestCase test_case_of(const KindResult& kind, const AppResult& result) {
   using Status = reports::TestCase::Status;
-  if (kind.example) {
+  // With --keep-going each failure is a case of its own, so that it counts once.
+  if (kind.example && !result.options.keep_going) {
     const AppFinding& finding = kind.example->findings.front();
     const bool is_error = exit_code_of(*kind.example) == ExitCode::internal;
     return {kind.name,
@@ -483,25 +427,40 @@ reports::TestCase test_case_of(const KindResult& kind, const AppResult& result) 
 
   reports::TestCase test{.name = kind.name, .message = result_of_kind(kind, result)};
   if (!warnings_of(kind, result).empty()) test.status = Status::affected;
-  if (kind.runs == 0) test.status = Status::skipped;
+  if (kind.runs == 0 || kind.example || kind.accepted > 0) test.status = Status::skipped;
   return test;
 }
 
 }  // namespace
 
-harness::SearchVerdict AppResult::verdict() const {
-  std::vector<harness::Program> applications;
+void AppResult::set_search(const AppSearch& made) {
+  search = made;
+  failures.clear();
+  for (const harness::DistinctFailure& one : search.failures)
+    failures.push_back({one, one.example.result.findings.front()});
+}
+
+AppFinding AppResult::finding() const {
+  return failures.empty() ? AppFinding() : failures.front().finding;
+}
+
+std::vector<harness::Program> AppResult::applications() const {
+  std::vector<harness::Program> all;
   for (const harness::Baseline& baseline : prepared->baselines)
-    applications.push_back(baseline.expectation.program);
-  return verdict_on(search, finding, applications, !options.shard.empty());
+    all.push_back(baseline.expectation.program);
+  return all;
+}
+
+harness::SearchVerdict AppResult::verdict() const {
+  return verdict_on(search, finding(), applications(), !options.shard.empty());
 }
 
 void print_verdict(std::FILE* to, const AppResult& result) {
-  const Colour colour = result.exit_code() == ExitCode::ok ? Colour::green : Colour::red;
+  const Colour passed = result.search.accepted.empty() ? Colour::green : Colour::yellow;
+  const Colour colour = result.exit_code() == ExitCode::ok ? passed : Colour::red;
   fmt::print(to, "{}: {}\n", coloured(to, colour, result.verdict().words), summary_of(result));
-  std::vector<reports::Row> rows = cause_rows(result.finding);
-  rows.push_back({"first error", result.finding.error_line});
-  std::erase_if(rows, [](const reports::Row& row) { return row.text.empty(); });
+  std::vector<reports::Row> rows = failure_rows(result);
+  std::ranges::move(accepted_rows(result), std::back_inserter(rows));
   fmt::print(to, "{}\n", reports::rows_text(rows));
 
   for (const harness::Baseline& baseline : result.prepared->baselines) {
@@ -530,24 +489,8 @@ void print_ending(std::FILE* to, const AppResult& result) {
     fmt::print(to, "\nKept {} in {}{}\n", count_text(result.kept_files, "file"), result.kept_folder,
                result.kept_files == 0 ? ": no path of --keep existed at the end of a run" : "");
 
-  if (result.failure) {
-    std::vector<std::string> passed;
-    for (const harness::Baseline& baseline : result.prepared->baselines) {
-      for (const std::string& name : baseline.expectation.program.pass_environment) {
-        if (std::ranges::count(passed, name) == 0) passed.push_back(name);
-      }
-    }
-    const std::string prefix = passed.empty() ? "" : result.options.exec_prefix;
-    const std::string condition =
-        passed.empty() || !prefix.empty()
-            ? ""
-            : ", with " + harness::listed(passed) + " in your environment";
-    fmt::print(
-        to, "\nReport: {}\nTo replay it{} (`debug` in place of `run` stops it at a step):\n{}\n",
-        report_path(result), condition, coloured(to, Colour::plain, prefix + command_of(result)));
-  } else if (!all_fixes_of(result.finding).empty() && !result.has_printed_fix) {
-    fmt::print(to, "\n{}", reports::fix_text(all_fixes_of(result.finding)));
-  }
+  if (!result.failures.empty())
+    fmt::print(to, "{}", failure_ending(to, result.failures.back(), result));
 }
 
 nlohmann::ordered_json result_json(const AppResult& result) {
@@ -571,6 +514,7 @@ nlohmann::ordered_json result_json(const AppResult& result) {
       {"stopped_by", harness::name_of(search.stop)},
       {"inconclusive_runs", sum_of(search, &KindResult::inconclusive)},
       {"settled_runs", search.settled_runs},
+      {"storms", storms_in(search)},
       {"required_runs", search.required},
       {"required_runs_left", search.required_left},
       {"required_runs_missed", sum_of(search, &KindResult::missed)},
@@ -604,32 +548,12 @@ nlohmann::ordered_json result_json(const AppResult& result) {
   for (const auto& [name, counts] : search.checks)
     json["checks"][name] = {{"runs", counts.first}, {"skipped", counts.second}};
   json["matrix"] = matrix_json(search.matrix);
-  if (!search.worst) return json;
-
-  const AppFinding& finding = result.finding;
-  json["failure"] = {{"rule", finding.rule},
-                     {"text", finding.text()},
-                     {"impact", finding.impact},
-                     {"cause", finding.cause},
-                     {"first_error_line", finding.error_line},
-                     {"mistake", finding.mistake},
-                     {"fix", finding.fix},
-                     {"application", subject_of(result).name},
-                     {"first_in_run", search.first_failed_run}};
-  if (!finding.check.empty()) json["failure"]["check"] = finding.check;
-  add_causes(json["failure"], result.failure ? result.failure->explanation.groups : finding.groups);
-  if (!result.failure) return json;
-  json["failure"]["faults"] = result.failure->scenario.faults.size();
-  const reports::Explanation& explanation = result.failure->explanation;
-  for (const auto& [title, steps] : explanation.sequences) {
-    nlohmann::ordered_json& sequence = json["failure"]["sequences"].emplace_back();
-    sequence["title"] = title;
-    for (const reports::SequenceStep& step : steps)
-      sequence["steps"].push_back(
-          {{"from", step.from}, {"to", step.to}, {"label", step.label}, {"problem", step.problem}});
-  }
-  json["failure"]["report"] = report_path(result);
-  json["failure"]["command"] = command_of(result);
+  json["complete"] = is_search_complete(result);
+  json["accepted"] = accepted_json(result);
+  json["failures"] = nlohmann::ordered_json::array();
+  for (const ReportedFailure& one : result.failures)
+    json["failures"].push_back(failure_json(one, result));
+  if (search.worst) json["failure"] = failure_json(result.failures.front(), result);
   return json;
 }
 
@@ -638,6 +562,11 @@ std::vector<reports::TestCase> test_cases_of(const AppResult& result) {
   if (result.search.baseline.runs > 0)
     cases.push_back(test_case_of(result.search.baseline, result));
   for (const KindResult& kind : result.search.kinds) cases.push_back(test_case_of(kind, result));
+
+  for (const ReportedFailure& one : result.failures) {
+    if (result.options.keep_going) cases.push_back(test_case_of_failure(one));
+  }
+  std::ranges::move(accepted_cases(result), std::back_inserter(cases));
 
   // No kind has the reason if, for example, Ctrl-C came after the required runs.
   constexpr reports::TestCase::Status error = reports::TestCase::Status::error;

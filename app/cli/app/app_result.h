@@ -19,6 +19,13 @@
 
 namespace faultline::cli {
 
+struct ReportedFailure : harness::DistinctFailure {
+  harness::AppFinding finding{};  // The first finding of the example, after shrinking.
+  std::string scenario_file{};    // It replays the failure until there is a report.
+  std::optional<harness::Failure> report{};
+  bool has_printed_fix = false;
+};
+
 struct AppResult {
   const AppOptions& options;
   harness::Program program{};  // The program from the command line, as it was tested.
@@ -28,23 +35,24 @@ struct AppResult {
   bool crashes_on_irregular_input = false;
   std::vector<reports::Row> conditions{};  // Of the scenario's system.
   harness::AppSearch search{};
-  harness::AppFinding finding{};  // The first finding of search.worst, after shrinking.
-  /// The shrunk failure of search.worst, with its report.
-  std::optional<harness::Failure> failure{};
-  bool has_printed_fix = false;
-  TestIdentity identity{};  // Only a shard has it.
+  std::vector<ReportedFailure> failures{};  // One for each of search.failures.
+  TestIdentity identity{};                  // Only a shard has it.
   std::vector<reports::Row> stale_reports{};
   std::string kept_folder{};  // Empty if no run was asked to keep its files.
   std::size_t kept_files = 0;
   double seconds = 0;
 
+  void set_search(const harness::AppSearch& made);
+  /// Returns that of the first failure, or an empty one.
+  harness::AppFinding finding() const;
+  std::vector<harness::Program> applications() const;
   harness::SearchVerdict verdict() const;
   ExitCode exit_code() const { return verdict().code; }
 };
 
 /// Prints all that the search itself has shown. The explanation of a failure follows.
 void print_verdict(std::FILE* to, const AppResult& result);
-/// Prints what is known only after the report, and how to replay the failure.
+/// Prints what is known only after the reports, and how to replay the last failure.
 void print_ending(std::FILE* to, const AppResult& result);
 nlohmann::ordered_json result_json(const AppResult& result);
 std::vector<reports::TestCase> test_cases_of(const AppResult& result);

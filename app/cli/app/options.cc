@@ -148,7 +148,8 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
 
   std::string kinds;
   for (const harness::CategoryInfo& kind : harness::fault_categories()) {
-    if (!kind.is_combination()) kinds += fmt::format("\n  {:<17}{}", kind.name, kind.what);
+    if (kind.category != harness::FaultCategory::pairs)
+      kinds += fmt::format("\n  {:<17}{}", kind.name, kind.what);
   }
   add_list("--faults", options.faults, "KIND",
            "Faults to inject, separated by commas (default: all but repeat;\nlate-request only "
@@ -158,8 +159,11 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
            "Faults to leave out, separated by commas");
   sub->add_flag("--idempotent", options.idempotent,
                 "The application claims to be idempotent, so also deliver an input twice (repeat)");
-  sub->add_flag("--thorough", options.thorough,
-                "Require each fault at each request, more bad records, and hour-long faults");
+  sub->add_flag(
+      "--thorough", options.thorough,
+      "Test each fault at each request, more bad records, hour-long faults and 32 storms");
+  sub->add_flag("--keep-going", options.keep_going,
+                "Go on after a failure, and report each distinct failure once");
   add_value("--shard", options.shard, "I/N",
             "Make only the Ith of N parts of the search, such as 2/4, for parallel CI jobs");
   sub->add_flag("--merge", options.merge,
@@ -168,8 +172,7 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
                 "Also inject faults that a correct program need not survive: fatal error codes,\n"
                 "unclean elections, and the loss of the application's files");
   add_value("--budget", options.budget_ns, "TIME",
-            fmt::format("Search for this long; default: the required runs, and {} more",
-                        harness::default_further_runs))
+            "Search for this long; default: the required runs, some pairs and up to 16 storms")
       ->transform(as_nanoseconds());
   add_value("--runs", options.runs, "N",
             "Stop after this many runs with faults; with required runs left, that is incomplete")
@@ -209,8 +212,8 @@ void add_test_options(CLI::App* sub, AppOptions& options) {
        "--name", "--partitions", "--topic", "--instances", "--env", "--like", "--real-time"});
   set_heading(*sub, "Search",
               {"--faults", "--skip-faults", "--fatal-faults", "--idempotent", "--thorough",
-               "--budget", "--runs", "--shard", "--merge", "--jobs", "--no-copies", "--no-batching",
-               "--no-coalescing"});
+               "--keep-going", "--budget", "--runs", "--shard", "--merge", "--jobs", "--no-copies",
+               "--no-batching", "--no-coalescing"});
   set_heading(*sub, "Output", {"--save", "--keep", "--keep-from", "--verbose"});
 }
 
@@ -237,7 +240,8 @@ std::vector<harness::ProjectOption> options_for_file() {
       for (const std::string_view member : list_items(members)) one.choices.emplace_back(member);
     }
     for (const harness::CategoryInfo& kind : harness::fault_categories()) {
-      if (one.name.ends_with("-faults") && one.type == Type::list && !kind.is_combination())
+      if (one.name.ends_with("-faults") && one.type == Type::list &&
+          kind.category != harness::FaultCategory::pairs)
         one.choices.emplace_back(kind.name);
     }
     if (one.name != "--help" && one.name != "--merge") all.push_back(std::move(one));
@@ -264,6 +268,7 @@ Result<> apply_settings(const harness::ProjectTest& test, CLI::App& sub, AppOpti
 
   if (options.tested.command.empty()) options.tested.command = test.command;
   options.services = test.services;
+  options.accepted = test.accepted;
   options.tested.system.clients = test.system.clients;
   options.tested.system.checks = test.system.checks;
   options.places.insert(test.places.begin(), test.places.end());

@@ -40,6 +40,13 @@ bool is_typed(const std::string& option, const ProjectChoice& choice, const AppO
 ExitCode run_with_own_folder(const ProjectChoice& choice, AppOptions& options) {
   const bool has_typed_out = is_typed("--out", choice, options);
   options.is_out_own = options.is_out_own || has_typed_out;
+  for (const auto& [option, is_fewer] : {std::pair("--faults", true),
+                                         {"--skip-faults", true},
+                                         {"--runs", true},
+                                         {"--thorough", !options.thorough},
+                                         {"--fatal-faults", !options.fatal_faults},
+                                         {"--idempotent", !options.idempotent}})
+    options.is_narrowed = options.is_narrowed || (is_fewer && is_typed(option, choice, options));
   // The shards of a Slurm array share their working directory.
   if (!options.shard.empty() && !has_typed_out)
     options.out += "-" + options.shard.substr(0, options.shard.find('/'));
@@ -123,6 +130,7 @@ ExitCode run_test_of_file(const harness::ProjectFile& file, const std::string& n
   if (changes_folder && ::chdir(test->directory.c_str()) != 0)
     return refuse_project("there is no folder " + test->directory.string(), options);
 
+  options.test_name = name;
   options.exec_prefix = exec_prefix_for(name, choice, options);
   if (const Result<> applied = choice.apply(*test); !applied)
     return refuse_project(applied.error().detail, options);
@@ -151,7 +159,6 @@ ExitCode in_child_process(const std::function<ExitCode()>& run, std::string* out
   if (!started) return ExitCode::internal;
 
   const pid_t child = *started;
-  const Interruption interruption;
   int status = 0;
   while (::waitpid(child, &status, 0) < 0 && errno == EINTR) ::kill(child, SIGINT);
   if (captured >= 0) {
@@ -159,10 +166,7 @@ ExitCode in_child_process(const std::function<ExitCode()>& run, std::string* out
       *output = *text;
     ::close(captured);
   }
-  const ExitCode code =
-      WIFEXITED(status) ? static_cast<ExitCode>(WEXITSTATUS(status)) : ExitCode::internal;
-  return interruption.requested() && code != ExitCode::safety_violated ? ExitCode::interrupted
-                                                                       : code;
+  return WIFEXITED(status) ? static_cast<ExitCode>(WEXITSTATUS(status)) : ExitCode::internal;
 }
 
 /// Returns the status of the first test that has found a failure, or else that of Ctrl-C, or else
@@ -180,6 +184,7 @@ ExitCode run_tests_of_file(const harness::ProjectFile& file, const std::vector<s
   std::FILE* for_people = options.json ? stderr : stdout;
   std::string summary;
   ExitCode worst = ExitCode::ok;
+  const Interruption interruption;
   for (const std::string& name : names) {
     fmt::print(for_people, "test {}\n", name);
     std::string output;
@@ -187,9 +192,11 @@ ExitCode run_tests_of_file(const harness::ProjectFile& file, const std::vector<s
         in_child_process([&] { return run_test_of_file(file, name, choice, options); },
                          options.json ? &output : nullptr);
     fmt::print(for_people, "\n");
+    const char* passed =
+        file.accepted_in(name).empty() ? "passed" : "passed, and accepts known failures";
     summary += fmt::format(
         "test {}: {}\n", name,
-        code == ExitCode::ok ? "passed" : fmt::format("status {}", static_cast<int>(code)));
+        code == ExitCode::ok ? passed : fmt::format("status {}", static_cast<int>(code)));
     const bool is_decisive = is_failure(code) || code == ExitCode::interrupted;
     if (worst == ExitCode::ok || (is_decisive && !is_failure(worst))) worst = code;
 
@@ -199,8 +206,9 @@ ExitCode run_tests_of_file(const harness::ProjectFile& file, const std::vector<s
       all["warnings"].push_back(warning);
     if (all["tests"][name].value("violated", false) && all["violated"] == false)
       all.update(Json{{"violated", true}, {"failure", result.value("failure", Json::object())}});
-    if (code == ExitCode::interrupted) break;
+    if (code == ExitCode::interrupted || interruption.requested()) break;
   }
+  if (interruption.requested() && !is_failure(worst)) worst = ExitCode::interrupted;
 
   fmt::print(for_people, "{}", summary);
   all["exit_code"] = static_cast<int>(worst);

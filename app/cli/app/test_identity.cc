@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "app/project/accept_tables.h"
 #include "base/random.h"
 #include "base/text.h"
 #include "harness/campaign/files.h"
@@ -130,6 +131,9 @@ TestIdentity identity_of(const AppOptions& options, const harness::Scenario& fau
   const Checkout checkout;
   std::string text = checkout.portable(harness::write_scenario(sorted));
   text += fmt::format("{} {}", options.fatal_faults, options.thorough);
+  if (options.keep_going) text += " keep-going";
+  for (const harness::AcceptedFailure& one : options.accepted)
+    text += checkout.portable(harness::accept_tables_for(one.ids, ""));
   for (const harness::FaultCategory category : categories)
     text += fmt::format(" {}", info_of(category).name);
 
@@ -142,7 +146,7 @@ TestIdentity identity_of(const AppOptions& options, const harness::Scenario& fau
 }
 
 void add_plan(TestIdentity& identity, const harness::FaultPlan& plan) {
-  std::string text = std::to_string(plan.required);
+  std::string text = fmt::format("{} {}", plan.required, plan.storms);
   for (const harness::PlannedRun& run : plan.runs) {
     for (const harness::FaultSpec& fault : run.faults)
       text += fmt::format(" {} {} {}", info_of(fault.kind).name, fault.when, fault.at.low.count());

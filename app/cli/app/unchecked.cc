@@ -97,11 +97,8 @@ void add_of_search(const harness::AppSearch& search, std::vector<reports::Row>& 
   if (search.required_left == 0) return;
   std::string advice =
       search.worst || search.is_interrupted() ? "" : ". Omit --budget and --runs to make them all";
-  // A failure that the user cannot fix, as in a library, must not hide the other ones.
-  for (const harness::KindResult& kind : search.kinds) {
-    if (kind.failures > 0 && kind.is_chosen && kind.required < search.required)
-      advice = ". --skip-faults " + kind.name + " looks for other failures";
-  }
+  if (search.stop == harness::StopReason::failure && !search.worst->result.failure_ids().empty())
+    advice = ". --keep-going looks for other failures";
   rows.push_back(
       {"not run", fmt::format("the search ended before {} of its {}{}", search.required_left,
                               count_text(search.required, "required run"), advice)});

@@ -107,7 +107,7 @@ void Processes::terminate() {
 }
 
 bool Processes::signal_handlers(int signal) {
-  bool has_any = false;
+  const auto earlier = std::ssize(queued_signals_);
   for (const Thread& thread : scheduler_.threads) {
     if (!thread.is_leader() || thread.state == Thread::State::ended) continue;
 
@@ -119,11 +119,25 @@ bool Processes::signal_handlers(int signal) {
     status >> std::hex >> caught;
     if ((caught >> (signal - 1) & 1) == 0) continue;
 
-    ::kill(thread.process->id, signal);
-    has_any = true;
+    queued_signals_.emplace(queued_signals_.begin() + earlier, thread.process->id, signal);
   }
-  if (has_any) scheduler_.expect_signals();
-  return has_any;
+  return std::ssize(queued_signals_) > earlier;
+}
+
+bool Processes::signal_next_handler(bool do_all_wait) {
+  constexpr Duration handler_time = 50ms;
+  if (queued_signals_.empty()) return false;
+  if (!do_all_wait && scheduler_.now() < last_signal_sent_ + handler_time) return false;
+
+  const std::pair<pid_t, int> next = queued_signals_.front();
+  queued_signals_.pop_front();
+  const bool is_alive = std::ranges::any_of(scheduler_.threads, [&](const Thread& thread) {
+    return thread.state != Thread::State::ended && thread.process->id == next.first;
+  });
+  if (is_alive) ::kill(next.first, next.second);
+  scheduler_.expect_signals();
+  last_signal_sent_ = scheduler_.now();
+  return true;
 }
 
 void Processes::kill_all() {

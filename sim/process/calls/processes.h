@@ -1,6 +1,8 @@
 // `Processes` tracks a program's threads and processes from creation to exit. See ptrace(2).
 #pragma once
 
+#include <deque>
+
 #include "sim/process/calls/futexes.h"
 #include "sim/process/calls/hardware.h"
 #include "sim/process/calls/timers.h"
@@ -32,8 +34,12 @@ class Processes {
   /// Counts the threads and processes since start().
   pid_t created_count() const { return created_count_; }
   void terminate();
-  /// See Machine::signal_handlers().
+  /// See Machine::signal_handlers(). The processes take turns, so that what their handlers print is
+  /// not mixed. The youngest is first, because the end of the oldest ends them all.
   bool signal_handlers(int signal);
+  /// Sends the next of those signals if all threads wait, or if the last handler has had its time.
+  /// Returns: whether it did.
+  bool signal_next_handler(bool do_all_wait);
   void kill_all();
 
   /// Waits until a resumed thread stops again. Returns: the status from waitpid(), or nothing if
@@ -59,6 +65,8 @@ class Processes {
   Hardware& hardware_;
   Timers& timers_;
   Futexes& futexes_;
+  std::deque<std::pair<pid_t, int>> queued_signals_;
+  Time last_signal_sent_{};
   pid_t first_process_ = 0;
   pid_t created_count_ = 0;
 };

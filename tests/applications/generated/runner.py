@@ -17,16 +17,19 @@ import subprocess
 from . import choices as of_kafka
 from . import timing, two_flaws
 from .queues import choices as of_queues
+from .queues import recovery
 from .systems import choices as of_systems
 
 HERE = pathlib.Path(__file__).resolve().parent
 BUILT = HERE.parents[2] / "build/generated"
-FLAWS = {"kafka": of_kafka.FLAWS | timing.FLAWS} | dict.fromkeys(of_queues.SYSTEMS, of_queues.FLAWS)
+FLAWS = {"kafka": of_kafka.FLAWS | timing.FLAWS} | dict.fromkeys(
+    of_queues.SYSTEMS, of_queues.FLAWS | recovery.FLAWS
+)
 FLAWS["systems"] = of_systems.FLAWS
 SCORES = ("right", "false alarm", "wrong held", "inconclusive")
 NO_SHORTCUTS = ("--no-batching", "--no-coalescing")
 CAUSES = ("right cause", "false cause", "no cause")
-BOTH = ("both at once", "both in turn", "not both")
+BOTH = ("both", "not both")
 
 
 def build(broker):
@@ -91,8 +94,8 @@ def score_of(choices, result):
 
 
 def mistakes_in(result):
-    failure = result.get("failure", {})
-    return {one.get("mistake") for one in [failure, *failure.get("causes", [])]} - {"", None}
+    causes = [one for failure in result.get("failures", []) for one in failure["causes"]]
+    return {one["mistake"] for one in causes} - {""}
 
 
 def cause_of(choices, result, broker):
@@ -106,22 +109,12 @@ def cause_of(choices, result, broker):
 
 
 def scored(program, choices, results, broker):
-    """Returns the result, the score of its causes, and for two flaws whether both are named.
-
-    A search ends at its first failure, whose faults may show only one flaw. The program then
-    follows the printed fix, and the next test must name the other flaw and no longer the first."""
-    result = result_of(program, choices, results)
-    cause = cause_of(choices, result, broker)
-    if len(choices.flaws()) < 2:
-        return result, cause, ""
-
-    named = [flaw for flaw in choices.flaws() if mistakes_in(result) & set(FLAWS[broker][flaw])]
-    if len(named) != 1:
-        return result, cause, "both at once" if named else "not both"
-    rest = two_flaws.cured(choices, named[0])
-    second = cause_of(rest, result_of(program, rest, results), broker)
-    both = "both in turn" if second == "right cause" else "not both"
-    return result, second if second == "false cause" else cause, both
+    """Returns the result, the score of its causes, and for two flaws whether both are named."""
+    has_two = len(choices.flaws()) > 1
+    result = result_of(program, choices, results, ("--keep-going",) * has_two)
+    names_all = all(mistakes_in(result) & set(FLAWS[broker][flaw]) for flaw in choices.flaws())
+    both = "both" if names_all else "not both"
+    return result, cause_of(choices, result, broker), both if has_two else ""
 
 
 def main(arguments):
@@ -141,7 +134,12 @@ def main(arguments):
     parser.add_argument(
         "--two-flaws", type=int, default=0, metavar="N", help="N programs for Kafka have two flaws"
     )
+    parser.add_argument(
+        "--two-faults", action="store_true", help="workers of a queue whose flaws need two faults"
+    )
     options = parser.parse_args(arguments)
+    if options.two_faults and options.broker not in of_queues.SYSTEMS:
+        parser.error(f"--two-faults needs --broker with one of {', '.join(of_queues.SYSTEMS)}")
 
     built = build(options.broker)
     program = options.program.resolve()
@@ -154,7 +152,8 @@ def main(arguments):
         for choices in programs:
             built.with_name(choices.arguments()[-1]).write_text(choices.project_file())
     else:
-        programs = of_queues.sample(options.seed, options.count, options.broker)
+        module = recovery if options.two_faults else of_queues
+        programs = module.sample(options.seed, options.count, options.broker)
     programs = two_flaws.mixed_into(programs, options.seed, options.two_flaws)
     programs = [choices for choices in programs if choices.flaws() or not options.faulty]
 

@@ -1,9 +1,13 @@
 """Tests samples of the generated programs. Each verdict must be right, and no cause false."""
 
+import dataclasses
+
 import pytest
 
 from applications.generated import runner
-from support.program import FAULTLINE
+from applications.generated.queues import recovery
+from applications.generated.systems.choices import Choices
+from support.program import FAULTLINE, faultline
 from support.tiers import day_number
 
 pytestmark = [pytest.mark.ci, pytest.mark.needs("go")]
@@ -30,3 +34,27 @@ def test_a_fresh_sample(broker, count):
 @pytest.mark.nightly(every=3)
 def test_both_of_two_flaws_are_named():
     score("kafka", 2, "--faulty", "--two-flaws", "1")
+
+
+@pytest.mark.nightly(every=3)
+def test_flaws_that_need_two_faults_are_found():
+    score("redis", 10, "--faulty", "--two-faults", "--misses", "1")
+
+
+@pytest.mark.nightly(every=3)
+def test_a_known_bug_of_librdkafka_breaks_no_check(folder):
+    project = runner.build("systems").with_name("stopped-by-library.toml")
+    project.write_text(Choices(("kafka",), "", 0, 3, 2, 10, True).project_file())
+    options = "--faults", "storm", "--runs", 6, "--out", folder / "report", "--json"
+    assert "5586" in str(faultline("app", "--file", project, *options).json["unchecked"])
+
+
+@pytest.mark.nightly(every=3)
+def test_a_storm_may_use_up_a_limit_of_deliveries(folder):
+    choices = dataclasses.replace(
+        recovery.sample(1, 1, "nats")[0], habit="limits deliveries", timer_ms=5_000
+    )
+    options = "--faults", "storm", "--runs", "1", "--settle", "3m"
+    words = "app", "--json", "--out", folder / "report", *options, *choices.arguments()
+    result = faultline(*words, cwd=runner.build("nats").parent, status=6).json
+    assert result["verdict"] == "inconclusive" and "used up" in str(result["unchecked"])

@@ -2,8 +2,10 @@
 #include <rapidcheck.h>
 
 #include "app/plan/retarget.h"
+#include "app/plan/storms.h"
 #include "app/protocols/write_detector.h"
 #include "app/search/coverage.h"
+#include "app/search/sequels.h"
 #include "app/system.h"
 #include "catch2.h"
 #include "traces.h"
@@ -94,7 +96,7 @@ TEST_CASE_METHOD(SmallMatrix, "matrix: a cell counts only if a mistake could hav
   CHECK(state_after(result) < CellState::passed);
 }
 
-TEST_CASE_METHOD(SmallMatrix, "matrix: a provoked request gets a kill on each side") {
+TEST_CASE_METHOD(SmallMatrix, "matrix: a provoked request gets two kills and an outage") {
   const FaultPlan made = plan();
   MatrixCoverage coverage(made);
   const ProvokedRow undo{.name = "pay-0: POST /refunds",
@@ -106,7 +108,8 @@ TEST_CASE_METHOD(SmallMatrix, "matrix: a provoked request gets a kill on each si
                {.hit_rows = {post}, .provoked = {undo}, .injected = {{"kill", 1}}});
 
   const std::vector<PlannedRun> runs = coverage.provoked_runs();
-  REQUIRE(runs.size() == 2);
+  REQUIRE(runs.size() == 3);
+  CHECK(runs[2].cell->category == FaultCategory::server_down);
   CHECK(runs[0].faults.front() == made.runs.front().faults.front());
   CHECK((runs[1].faults.back().request == undo.name && runs[1].duration() > 100s));
   CHECK(coverage.matrix().rows.back().phase == "provoked");
@@ -125,6 +128,54 @@ TEST_CASE_METHOD(SmallMatrix, "matrix: a provoked request gets a kill on each si
   SECTION("a damaged record may be lost") { run.faults.front().kind = FaultKind::bad_record; }
   coverage.add(run, result);
   CHECK(state_of_kill() < CellState::passed);
+}
+
+TEST_CASE_METHOD(SmallMatrix, "matrix: a provoked request gets errors that no baseline shows") {
+  FaultPlan made = plan();
+  made.categories = {FaultCategory::error_response, FaultCategory::lasting_error};
+  MatrixCoverage coverage(made);
+  const ProvokedRow alert{.name = "pager-0: POST /alerts",
+                          .application = program.name,
+                          .server = "pager-0",
+                          .probes = {"before HTTP write"},
+                          .server_kind = std::string(kind_speaking("http")->name)};
+  coverage.add(made.runs.front(),
+               {.hit_rows = {post}, .provoked = {alert}, .injected = {{"kill", 1}}});
+
+  const std::vector<PlannedRun> runs = coverage.provoked_runs();
+  REQUIRE(runs.size() > 1);
+  CHECK(runs.front().faults.back().kind == FaultKind::lasting_error);
+  CHECK(runs.back().faults.back().kind == FaultKind::error_response);
+  const PlannedRun storm = storm_of(made, coverage.provoked_rows(), 2);
+  CHECK(std::ranges::count(storm.faults, alert.name, &FaultSpec::request) > 0);
+}
+
+TEST_CASE_METHOD(SmallMatrix, "storms: they destroy no data, and restart the program only early") {
+  const FaultPlan made =
+      plan_faults({{scenario, program, baseline, expectation, /*has_fatal_faults=*/true}}, nullptr,
+                  plan().categories);
+  CHECK(rc::check("for any number", [&](std::uint32_t number) {
+    const PlannedRun storm = storm_of(made, {}, number);
+    RC_ASSERT(!storm.faults.empty() && storm == storm_of(made, {}, number));
+    for (const FaultSpec& fault : storm.faults) {
+      RC_ASSERT(fault.kind != FaultKind::wipe && fault.kind != FaultKind::power_loss);
+      RC_ASSERT(fault.at.low <= *storm.input_until && length_of(fault) <= short_fault_time);
+      if (fault.kind == FaultKind::kill && fault.node == "actor")
+        RC_ASSERT(fault.at.low < *storm.input_until / 2);
+    }
+  }));
+}
+
+TEST_CASE_METHOD(SmallMatrix, "storms: the first hits one process dozens of times") {
+  FaultPlan made = plan();
+  const PlannedRun storm = storm_of(made, {}, 0);
+  CHECK(storm.faults.size() >= 48);
+  for (const FaultSpec& fault : storm.faults) CHECK(fault.kind == FaultKind::lost_response);
+  CHECK((has_missed(storm, {}) && !has_missed(storm, {.injected = {{"one", 1}}})));
+  CHECK((made.storms == 4 && plan(true).storms >= 30));
+
+  made.keep_only({1, 3});
+  CHECK((made.storms == 2 && storm_of(made, {}, 0) != storm));
 }
 
 TEST_CASE_METHOD(SmallMatrix, "matrix: a kind that applies only to idle requests is required") {

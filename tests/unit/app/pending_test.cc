@@ -103,6 +103,12 @@ TEST_CASE(
   }));
 }
 
+TEST_CASE("pending: a commit may take as long as the last one of the baseline") {
+  AppTrace baseline = trace_with(program_with(), {});
+  baseline.input.back().first_acknowledged = Time(4min);
+  CHECK(wait_limits_for(program_with(), &baseline).commit > 4min);
+}
+
 TEST_CASE("progress: a write counts although its commit waits, and a heartbeat does not") {
   const Expectation expectation = expecting(Guarantee::at_least_once);
   AppTrace trace = trace_with(expectation.program, {});

@@ -18,6 +18,12 @@ AppRunResult loss() {
           .findings = {{.rule = std::string(program_rules::lost), .application = "app"}}};
 }
 
+AppRunResult loss_by(const std::string& mistake) {
+  AppRunResult run = loss();
+  run.findings.front().ids = {{.rule = run.findings.front().rule, .mistake = mistake}};
+  return run;
+}
+
 /// Each run takes one second, and its seed is its number.
 struct SearchWithoutRuns {
   SearchWithoutRuns() {
@@ -38,7 +44,9 @@ struct SearchWithoutRuns {
                             result.diverges = result.diverges_from_copy =
                                 uses_copies && has_bad_copies;
                           },
-                      .baseline = {},
+                      .baseline = [](auto&&...) -> Result<const Baseline*> {
+                        return Error(Errc::unsupported, "");
+                      },
                       .stop_copies = [this] { uses_copies = false; },
                       .in_workers = std::bind_front(&SearchWithoutRuns::in_workers, this),
                       .tell_pool = [this](const std::string& message) { tell(message); }};
@@ -127,6 +135,23 @@ TEST_CASE_METHOD(SearchWithoutRuns, "search: it holds once the required runs hav
   CHECK((search.stop == StopReason::plan_done && search.runs == required_runs));
 }
 
+TEST_CASE_METHOD(SearchWithoutRuns, "search: it ends with storms, and a budget buys more") {
+  plan.storms = 3;
+  plan.matrix = {{.name = "POST",
+                  .phase = RowPhase::work,
+                  .application = "app",
+                  .storm_faults = {{FaultCategory::kill, plan.runs.front().faults}}}};
+  options.runs.reset();
+  SECTION("by default") {
+    CHECK(verdict() == "at-least-once held");
+    CHECK((storms_in(search) == 3 && search.runs == required_runs + 3));
+  }
+  SECTION("with a budget") {
+    options.budget = 60s;
+    CHECK((verdict() == "at-least-once held" && storms_in(search) > 10));
+  }
+}
+
 TEST_CASE_METHOD(SearchWithoutRuns, "search: the first failure of the plan wins, not the fastest") {
   is_reversed = GENERATE(false, true);
   result_of = [](std::uint64_t number) { return number >= 2 ? loss() : AppRunResult(); };
@@ -186,6 +211,57 @@ TEST_CASE_METHOD(SearchWithoutRuns, "search: it goes on after a value that a con
   CHECK(search.excuses.at("delay:/age") == 7);
   // A replay of the failure must excuse the same.
   if (has_later_loss) CHECK(programs_of(search.worst->scenario).front().control_runs);
+}
+
+TEST_CASE_METHOD(SearchWithoutRuns, "search: it keeps going, and has each failure once") {
+  is_reversed = GENERATE(false, true);
+  options.known.keeps_going = true;
+  result_of = [](std::uint64_t number) { return loss_by(number == 3 ? "rare" : "common"); };
+  CHECK(verdict() == "at-least-once is broken");
+  CHECK((search.stop == StopReason::plan_done && search.runs == required_runs));
+  REQUIRE(search.failures.size() == 2);
+  CHECK((search.failures[0].example.seed == 0 && search.failures[0].runs.size() == 5));
+  CHECK(search.failures[1].example.seed == 3);
+}
+
+TEST_CASE_METHOD(SearchWithoutRuns, "search: only a failure that is not accepted ends it") {
+  is_reversed = GENERATE(false, true);
+  const bool has_other = GENERATE(false, true);
+  options.known.accepted = {{"known", loss_by("common").failure_ids()}};
+  result_of = [&](std::uint64_t number) {
+    return loss_by(number == 3 && has_other ? "" : "common");
+  };
+  CHECK(verdict() == (has_other ? "at-least-once is broken"
+                                : "at-least-once held except for 1 accepted failure"));
+  CHECK(search.accepted.at(0) == (has_other ? 3 : required_runs));
+}
+
+TEST_CASE_METHOD(SearchWithoutRuns, "search: after Ctrl-C, a changed value is only a doubt") {
+  interrupted_at = 1;
+  result_of = [](std::uint64_t) {
+    AppRunResult changed = loss();
+    changed.findings.front().rule = program_rules::wrong_value;
+    changed.has_changed_value = true;
+    return changed;
+  };
+  CHECK(verdict() == "incomplete");
+  CHECK((search.has_unconfirmed_failure && now == 1));
+}
+
+TEST_CASE("merge: only all shards together show that an accepted failure no longer occurs") {
+  const auto with_runs = [](std::string_view part, unsigned runs) {
+    JsonValue result = JsonValue::parse(shard(part, 0));
+    result["complete"] = true;
+    result["accepted"][0]["runs"] = runs;
+    return std::pair(std::string(part), result.dump());
+  };
+  const auto is_gone = [](const ShardFiles& files) {
+    return merge_results(files)->json["accepted"][0]["no_longer_occurs"] == true;
+  };
+  CHECK(is_gone({with_runs("1/2", 0), with_runs("2/2", 0)}));
+  CHECK(!is_gone({with_runs("1/2", 0)}));
+  CHECK(merge_results({with_runs("1/2", 0), with_runs("2/2", 4)})->verdict ==
+        "at-least-once held except for 1 accepted failure");
 }
 
 TEST_CASE("merge: the worst shard decides, and a missing one keeps the rest from holding") {

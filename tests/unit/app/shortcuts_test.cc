@@ -100,6 +100,8 @@ struct FakeSearch : InTurns {
     if (fails(now)) {
       checked.whole.severity = RunResult::Outcome::safety;
       checked.whole.findings = {{"output-lost", "1 record is lost"}};
+      checked.whole.findings.front().ids = {
+          {.rule = "output-lost", .mistake = now.runs.size() > 1 ? "together" : "alone"}};
     }
     return checked;
   }
@@ -114,11 +116,13 @@ struct FakeSearch : InTurns {
              [this](const WorkerMessage& message) {
                results[message.number] = message.results.back();
                if (!message.is_final) ++unconfirmed;
-             }});
+             },
+         .known = known});
   }
 
   std::function<bool(const Made&)> fails = [](const Made&) { return false; };
   std::map<std::uint64_t, End> ends;
+  KnownFailures known;
   // In its turn, the run with that number is cut off, hits another server, or causes a crash.
   std::optional<std::uint64_t> cut_off;
   std::optional<std::uint64_t> strays;
@@ -410,6 +414,16 @@ TEST_CASE("explorer: a behaviour in a batch is targeted at its time in an exact 
   const std::vector<PlannedRun> runs = with_sequels(repeated, {&result, 1}, example.plan);
   REQUIRE(runs.size() == 2);
   CHECK((runs.back().is_exact && runs.back().faults.back().at.low < 2s));
+}
+
+TEST_CASE_METHOD(FakeSearch,
+                 "batches: an accepted failure of one fault does not hide the batch's") {
+  known.accepted = {{"known", {{.rule = "output-lost", .mistake = "alone"}}}};
+  fails = [](const Made& one) { return one.runs.contains(0); };
+  search();
+  CHECK((!results[0].has_failed() && results[0].accepted.size() == 1));
+  REQUIRE(results[2].witnesses.size() == 1);
+  CHECK(results[2].witnesses.front().failing_batch.size() == 3);
 }
 
 }  // namespace faultline::harness

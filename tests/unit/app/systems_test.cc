@@ -49,6 +49,14 @@ TEST_CASE("checks: a successful read does not make up for failed writes") {
   CHECK(!check_system(trace, false).doubts.empty());
 }
 
+TEST_CASE("systems: undone work excuses only a check that it could have repaired") {
+  SystemTrace trace;
+  trace.checks = {{"oversold", {.is_final = true}}, {"unbilled", {}}};
+  SystemVerdict verdict{{"oversold", "unbilled"}};
+  excuse_unfinished_work(verdict, trace, "a library has stopped");
+  CHECK((verdict.broken == std::vector<std::string>{"oversold"} && verdict.doubts.size() == 1));
+}
+
 TEST_CASE("history: each kind of request has to be served") {
   SystemTrace trace;
   trace.requests.push_back({.text = "POST /login", .outcome = RequestOutcome::confirmed});

@@ -68,6 +68,8 @@ Baseline baseline_of(const Program& program, const Scenario& scenario, RandomStr
       for (const Probe* probe : {&kind->before, &kind->after})
         trace.add_moment(*probe, server, {at, previous, 0, {path}});
     }
+    trace.rows[server + ": " + std::string(kind->after.name)] = {
+        .kind = kind, .server = server, .before = {at}, .after = {at}};
     if (!server.empty())
       trace.calls.push_back(
           {.server = server, .kind = kind, .inputs = {0}, .server_kind = its_kind});
@@ -106,7 +108,7 @@ std::vector<PlannedRun> runs_of(const FaultPlan& plan, RandomStream& random) {
       result.injected[std::to_string(index)] = run.faults[index].at.low.count();
     std::ranges::move(with_sequels(run, {&result, 1}, plan), std::back_inserter(runs));
   }
-  for (int turn = 0; turn < 100; ++turn) runs.push_back(explorer.next());
+  for (int turn = 0; turn < 40; ++turn) runs.push_back(explorer.next());
   return runs;
 }
 

@@ -20,7 +20,7 @@ var choices struct {
 	System, Work, Ack, Write, Errors, Reconnect string
 	Failover                                    string
 	Idempotent, Confirms, Durable, Recovers     bool
-	Duty, Habit                                 string
+	Duty, Habit, Recovery                       string
 	Careless                                    bool
 	NumbersAttempts                             bool `json:"numbers_attempts"`
 	TimerMs                                     int  `json:"timer_ms"`
@@ -125,6 +125,10 @@ func handle(received message) {
 			time.Sleep(time.Second)
 			received.requeue()
 			return
+		case "recover":
+			recoverWrite(order.ID, err)
+			received.ack()
+			return
 		case "forget":
 			return
 		case "drop":
@@ -176,6 +180,7 @@ func main() {
 
 	for {
 		log.Print(broker.consume(deliver))
+		brokenAt.Store(time.Now().UnixNano())
 		switch choices.Reconnect {
 		case "exit":
 			os.Exit(1)

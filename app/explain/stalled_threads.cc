@@ -1,0 +1,200 @@
+#include "app/explain/stalled_threads.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "base/check.h"
+#include "base/stable_sort.h"
+
+namespace faultline::harness {
+namespace {
+
+using ThreadState = StalledThread::State;
+using ThreadFrames = std::vector<reports::StackFrame>;
+
+struct PlacedThread {
+  ThreadFrames place;  // It is never empty.
+  std::optional<reports::StackFrame> called;
+  std::size_t dump = 0;
+  bool is_promise = false;
+
+  bool is_in(const reports::StackFrame& function) const {
+    return std::ranges::any_of(place, [&](const reports::StackFrame& frame) {
+      return frame.function == function.function && frame.file == function.file;
+    });
+  }
+  bool is_own() const { return std::ranges::any_of(place, &reports::StackFrame::is_own); }
+};
+
+/// A promise also has the frames that have started its function. So its entry is the outermost
+/// function with a name, and the frames beyond that are cut off.
+PlacedThread up_to_entry(PlacedThread thread) {
+  const auto has_name = [](const reports::StackFrame& one) {
+    return !one.function.starts_with('<');
+  };
+  if (thread.is_promise && std::ranges::any_of(thread.place, has_name)) {
+    while (!has_name(thread.place.back())) thread.place.pop_back();
+  }
+  return thread;
+}
+
+std::string lines_of_place(const ThreadFrames& frames) {
+  std::string lines;
+  for (const reports::StackFrame& frame : frames)
+    lines += fmt::format("{}:{} ", frame.file, frame.line);
+  return lines;
+}
+
+// A runtime starts and ends its own threads as it likes, so those are left out.
+std::vector<PlacedThread> placed_threads(std::span<const ThreadDump> dumps) {
+  std::vector<PlacedThread> threads;
+  for (std::size_t index = 0; index < dumps.size(); ++index) {
+    for (const ThreadFrames& frames : dumps[index].threads) {
+      PlacedThread thread{{}, {}, index, dumps[index].has_promises};
+      for (const reports::StackFrame& frame : frames) {
+        if (!is_of_runtime(frame, dumps[index])) thread.place.push_back(frame);
+        if (thread.place.empty()) thread.called = frame;
+      }
+      if (!thread.place.empty()) threads.push_back(std::move(thread));
+    }
+  }
+  stable_sort_by(threads, [](const PlacedThread& thread) { return -std::ssize(thread.place); });
+  return threads;
+}
+
+// A name such as "run" or "<module>" says little without its file.
+std::string short_name_of(const reports::StackFrame& frame) {
+  const auto last_part = [](const std::string& path) { return path.substr(path.rfind('/') + 1); };
+  const std::string function = last_part(frame.function);
+  const bool is_clear =
+      function.find('.') != std::string::npos || (frame.is_own && !function.starts_with('<'));
+  return is_clear ? function : last_part(frame.file) + ":" + function;
+}
+
+StalledThread in_state(ThreadState state, const PlacedThread& thread) {
+  ThreadFrames frames = thread.place;
+  if (state == ThreadState::has_ended) std::ranges::reverse(frames);
+  const auto own = std::ranges::find_if(frames, &reports::StackFrame::is_own);
+  std::string name = short_name_of(own != frames.end() ? *own : frames.front());
+  if (state != ThreadState::has_ended && own != frames.end() && own != frames.begin())
+    name += " > " + short_name_of(frames.front());
+
+  frames = thread.place;
+  if (thread.called) frames.insert(frames.begin(), *thread.called);
+  return {state, frames, name, thread.is_own(), thread.is_promise};
+}
+
+/// Returns for each dump how many of its threads are in that function.
+std::vector<std::size_t> counts_in(const reports::StackFrame& function,
+                                   std::span<const PlacedThread> threads, std::size_t dumps) {
+  ENSURE(dumps > 0);
+  std::vector<std::size_t> counts(dumps);
+  for (const PlacedThread& thread : threads) counts[thread.dump] += thread.is_in(function) ? 1U : 0;
+  return counts;
+}
+
+std::string heading_of_thread(const StalledThread& thread) {
+  const std::string subject =
+      fmt::format("A {}{}{}", thread.is_promise ? "promise" : "thread",
+                  thread.application.empty() ? "" : " of ", thread.application);
+  if (thread.state == ThreadState::has_ended)
+    return fmt::format("{} in {} has ended, or has not started. In the baseline it waits here.",
+                       subject, thread.name);
+  if (thread.state == ThreadState::waits_as_usual)
+    return subject + " waits here, as in the baseline.";
+  return fmt::format(
+      "{} waits here{}{}.", subject, thread.state == ThreadState::passes ? " at times" : "",
+      thread.has_baseline ? ", and none does in the baseline" : ". The baseline gave no dump");
+}
+
+bool differs_steadily(const StalledThread& thread) {
+  return thread.state <= ThreadState::has_ended;
+}
+
+/// Keeps only the preferred threads, if there is any.
+void prefer_threads(std::vector<StalledThread>& threads, const auto& is_preferred) {
+  if (std::ranges::any_of(threads, is_preferred)) std::erase_if(threads, std::not_fn(is_preferred));
+}
+
+}  // namespace
+
+std::vector<StalledThread> compare_threads(std::span<const ThreadDump> stalled,
+                                           std::span<const ThreadDump> usual) {
+  if (stalled.empty()) return {};
+  const std::vector<PlacedThread> now = placed_threads(stalled);
+  const std::vector<PlacedThread> before = placed_threads(usual);
+  std::set<std::string> usual_places;
+  for (const PlacedThread& thread : before) usual_places.insert(lines_of_place(thread.place));
+  std::map<std::string, std::set<std::size_t>> dumps_with;
+  for (const PlacedThread& one : now) dumps_with[lines_of_place(one.place)].insert(one.dump);
+
+  std::vector<StalledThread> found;
+  std::map<ThreadState, std::vector<PlacedThread>> added;
+  const auto add = [&](ThreadState state, const PlacedThread& thread) {
+    // Each function in a chain of awaits has promises of its own. The longest stack has them all.
+    const auto covers = [&](const PlacedThread& other) {
+      return other.is_in(thread.place.front()) && (other.is_own() || !thread.is_own());
+    };
+    if (thread.is_promise && std::ranges::any_of(added[state], covers)) return;
+    added[state].push_back(thread);
+    found.emplace_back(in_state(state, thread)).has_baseline = !usual.empty();
+  };
+
+  for (const PlacedThread& thread : now) {
+    const auto place = dumps_with.extract(lines_of_place(thread.place));
+    if (place.empty()) continue;
+    const bool is_steady = 2 * place.mapped().size() > stalled.size();
+    const ThreadState unusual = is_steady ? ThreadState::waits_elsewhere : ThreadState::passes;
+    add(usual_places.contains(place.key()) ? ThreadState::waits_as_usual : unusual, thread);
+  }
+
+  std::set<std::pair<std::string, std::string>> entries;
+  for (const PlacedThread& whole : before) {
+    const PlacedThread thread = up_to_entry(whole);
+    const reports::StackFrame& entry = thread.place.back();
+    if (!entries.emplace(entry.file, entry.function).second) continue;
+    const std::size_t expected = std::ranges::min(counts_in(entry, before, usual.size()));
+    const std::size_t left = std::ranges::max(counts_in(entry, now, stalled.size()));
+    // A library may have a thread for each connection, so only the end of its last one counts.
+    const bool is_counted = thread.is_own() && !thread.is_promise;
+    if (left < expected && (is_counted || left == 0)) add(ThreadState::has_ended, thread);
+  }
+  return found;
+}
+
+std::vector<reports::StackTrace> stacks_of_stall(std::vector<StalledThread> threads) {
+  const auto differs = [](const StalledThread& one) { return one.state <= ThreadState::passes; };
+  if (std::ranges::none_of(threads, differs)) prefer_threads(threads, &StalledThread::is_own);
+  prefer_threads(threads, differs);
+  stable_sort_by(threads, [](const StalledThread& one) {
+    return std::tuple(!differs_steadily(one), !one.is_own, one.state);
+  });
+
+  std::vector<reports::StackTrace> stacks;
+  std::set<std::string> known;
+  for (const StalledThread& thread : threads) {
+    const std::string heading = heading_of_thread(thread);
+    if (known.insert(heading + lines_of_place(thread.frames)).second)
+      stacks.push_back({heading, thread.frames});
+  }
+  return stacks;
+}
+
+std::string signature_of_stall(std::vector<StalledThread> threads) {
+  std::erase_if(threads, std::not_fn(differs_steadily));
+  // Once the user's code is stuck, the state of its libraries depends on the faults that followed.
+  prefer_threads(threads, &StalledThread::is_own);
+
+  std::set<std::string> parts;
+  for (const StalledThread& thread : threads)
+    parts.insert(fmt::format("{}{}{} {}", thread.application, thread.application.empty() ? "" : " ",
+                             thread.state == ThreadState::has_ended ? "ended:" : "waits in",
+                             thread.name));
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+}  // namespace faultline::harness
