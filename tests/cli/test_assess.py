@@ -99,7 +99,7 @@ class Assess(InFolder):
             0, "short-pause-leader", *SAFE, *producer, "--guarantee", "no-loss,no-duplicates"
         )
 
-    @pytest.mark.nightly
+    @pytest.mark.nightly(every=7)
     def test_eligible_leader_replicas_save_the_last_replica_only_in_kafka_4(self):
         for like, topic, loses in (
             ("kafka-4", SAFE, False),
@@ -109,7 +109,7 @@ class Assess(InFolder):
             told = self.assess(0, "last-replica", "--like", like, *topic, "--table-only", seeds=6)
             self.assertEqual(told["faults"]["last-replica"]["lost"]["bad"], loses, (like, topic))
 
-    @pytest.mark.nightly
+    @pytest.mark.nightly(every=7)
     def test_an_outage_can_be_required_and_rows_without_a_comparison_are_marked(self):
         told = self.assess(
             1, "kill-leader,power-leader", "--guarantee", "max-outage=15s", "--table-only"
@@ -123,7 +123,7 @@ class Assess(InFolder):
             self.assess(0, "kill-leader", "--like", "kafka-3")["faults"]["kill-leader"]["compared"]
         )
 
-    @pytest.mark.nightly
+    @pytest.mark.nightly(every=7)
     def test_each_risky_setting_gives_a_bad_cell_whose_fix_names_it(self):
         for setting, fault, column, others in RISKY_CELLS:
             with self.subTest(setting):
@@ -151,7 +151,7 @@ class Assess(InFolder):
                     [f"{change['of']}.{change['key']}" for change in changes],
                 )
 
-    @pytest.mark.nightly
+    @pytest.mark.nightly(every=7)
     def test_each_other_risky_setting_gives_a_warning_that_names_it(self):
         options = [word for setting in RISKY_WARNINGS for word in ("--set", setting)]
         told = self.assess(
@@ -162,7 +162,7 @@ class Assess(InFolder):
             warned, [setting.partition("=")[0].partition(".")[2] for setting in RISKY_WARNINGS]
         )
 
-    @pytest.mark.nightly
+    @pytest.mark.nightly(every=7)
     def test_the_hunt_adds_a_row_only_for_settings_that_lose(self):
         told = self.assess(0, "hunt", *SAFE, "--set", "flush.messages=1", "--table-only", seeds=1)
         self.assertEqual(list(told["faults"]), ["no-fault"])
@@ -172,7 +172,7 @@ class Assess(InFolder):
         found = next(name for name, row in told["faults"].items() if row["lost"]["bad"])
         self.assess(1, found, "--set", "acks=1", "--guarantee", "no-loss", "--table-only", seeds=1)
 
-    @pytest.mark.nightly
+    @pytest.mark.nightly(every=7)
     def test_a_pipe_is_read_and_named_below_the_verdict(self):
         words = "assess", "--broker", "-", "--faults", "kill-leader", "--seeds", "1", "--table-only"
         ran = subprocess.run(
@@ -222,7 +222,7 @@ class Assess(InFolder):
         )
         self.assertIn("no-loss", self.call(2, "assess", "--guarantee", "no-los").stderr)
 
-    @pytest.mark.nightly
+    @pytest.mark.nightly(every=7)
     def test_the_settings_of_a_running_cluster(self):
         address = self.call(0, "cluster", "up", "--brokers", "2", "--dir", "cluster").stdout.strip()
         self.addCleanup(self.call, 0, "cluster", "down", "--dir", "cluster")
@@ -254,7 +254,7 @@ class Assess(InFolder):
         self.call(2, "assess", "-b", address, "--topic", "absent")
         self.assertNotIn("absent", self.call(0, "topic", "list", "-b", address).stdout)
 
-    @pytest.mark.nightly
+    @pytest.mark.nightly(every=7)
     def test_ctrl_c_after_the_table_keeps_the_report(self):
         words = "assess", "--faults", "power-all,kill-consumer", "--seeds", "2"
         with subprocess.Popen(

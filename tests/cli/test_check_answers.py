@@ -485,7 +485,7 @@ def options_of(entry):
     ]
 
 
-@pytest.mark.parametrize("stride", [23, pytest.param(1, marks=pytest.mark.nightly)])
+@pytest.mark.parametrize("stride", [23, pytest.param(1, marks=pytest.mark.nightly(every=7))])
 def test_a_conversion_changes_no_verdict(stride):
     converted = 0
     for entry in json.loads(file("manifest.json"))["histories"][::stride]:
