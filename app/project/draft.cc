@@ -68,10 +68,10 @@ std::string draft_table(const std::string& name, const DraftVariables& entries) 
   return text;
 }
 
-std::string service_table(const std::string& test, const DraftService& service) {
+std::string service_table(const std::string& prefix, const DraftService& service) {
   std::string text =
       "\n" + draft_line(service.name, "",
-                        fmt::format("[{}.service.{}]", test, quote_key(service.name.value)));
+                        fmt::format("[{}service.{}]", prefix, quote_key(service.name.value)));
   const auto add = [&](const std::string& key, const std::string& value, bool is_active = true) {
     text += draft_line({"", "", is_active && service.name.is_active}, "", key + " = " + value);
   };
@@ -111,7 +111,8 @@ std::string draft_text(const Draft& draft) {
   for (const std::string& note : draft.notes) text += "#\n" + comment_lines(note, "");
 
   const std::string test = "test." + quote_key(draft.name);
-  text += "\n[" + test + "]\n";
+  const std::string prefix = draft.has_table ? test + "." : "";
+  text += draft.has_table ? "\n[" + test + "]\n" : "\n";
   if (!draft.command.empty()) text += "command = " + draft_array(draft.command) + "\n";
   if (draft.count != 1) text += fmt::format("count = {}\n", draft.count);
 
@@ -132,9 +133,9 @@ std::string draft_text(const Draft& draft) {
     if (!paragraph.empty()) text += "\n" + paragraph;
   }
 
-  text += draft_table(test + ".environment", draft.environment);
-  for (const DraftService& service : draft.services) text += service_table(test, service);
-  return text + draft_table(test + ".check", draft.checks);
+  text += draft_table(prefix + "environment", draft.environment);
+  for (const DraftService& service : draft.services) text += service_table(prefix, service);
+  return text + draft_table(prefix + "check", draft.checks);
 }
 
 }  // namespace faultline::harness

@@ -37,7 +37,8 @@ struct Draft {
   DraftVariables environment{};
   std::vector<DraftService> services{};
   DraftVariables checks{};
-  int count = 1;  // The instances of `command`.
+  int count = 1;          // The instances of `command`.
+  bool has_table = true;  // Otherwise its keys are at the top of the file, and not in [test.NAME].
 
   /// Returns whether the value is new in that list, where an inactive one counts too.
   bool add(const std::string& key, DraftLine line);

@@ -22,7 +22,8 @@ PAID = '{"kind": "paid", "order_id": "a"}'
 
 class WithInit(InProject):
     def written(self):
-        (test,) = tomllib.loads((self.folder / "faultline.toml").read_text())["test"].values()
+        file = tomllib.loads((self.folder / "faultline.toml").read_text())
+        (test,) = file["test"].values() if "test" in file else [file]
         return test
 
     def init(self, status, *words):

@@ -264,7 +264,7 @@ class Init(InProject):
         relay = WORKER.with_name("init_worker.py"), "relay"
         ran = self.command(0, "init", "--print", "--", PYTHON, *relay)
 
-        (test,) = tomllib.loads(ran.stdout)["test"].values()
+        test = tomllib.loads(ran.stdout)
         record = base64.b64decode(json.loads(test["input_template"])["value_base64"])
         self.assertEqual(record, b"\0\0\0\0\1\x02\x0c{{id}}\x02")
         self.assertEqual((test["setup"], test["with"]), (["order.avsc"], ["schema-registry"]))

@@ -60,6 +60,7 @@ Result<harness::Draft> make_draft(const InitOptions& options) {
   RE2::GlobalReplace(&draft.name, R"([^\w-]+)", "-");
   if (!RE2::PartialMatch(draft.name, R"(^\w)")) draft.name.insert(0, "app");
   if (!options.no_compose) TRY(add_compose_files(options, draft));
+  draft.has_table = !options.name.empty() || !draft.services.empty();
 
   for (const std::string& server : options.with) {
     if (const Result<harness::Program> known = harness::preset_for(server);

@@ -63,7 +63,8 @@ void add_init_command(CLI::App& app, CommandLine& line) {
                   "The real time that one run of the application may take; default: 2m")
       ->type_name("TIME")
       ->transform(as_nanoseconds());
-  sub->add_option("--name", options.name, "The name of the test; default: that of this folder")
+  sub->add_option("--name", options.name,
+                  "The name of the test; for several services, default: that of this folder")
       ->type_name("NAME");
   sub->add_flag("--no-watch", options.no_watch, "Do not run the application");
   sub->add_flag("--print", options.print, "Print the file instead of writing it");
