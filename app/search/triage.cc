@@ -113,13 +113,13 @@ class Triage {
   }
 
   void examine_storm(const AppRunResult& storm) {
-    std::set<std::string> explaining;  // The kinds of faults that account for a failure.
+    std::set<std::set<std::string>> explaining;  // The kinds of faults that each failure needs.
     for (const FailureId& id : storm.failure_ids()) {
       bool is_known = false;
       for (const FailureId& one : known_) {
         if (!covers(one, id)) continue;
         is_known = true;
-        if (!id.has_cause()) explaining.insert(one.faults.begin(), one.faults.end());
+        if (!id.has_cause()) explaining.insert(one.faults);
       }
       if (is_known || (id.has_cause() && !has_symptom_of(id, known_))) {
         take(with_failures(storm, std::bind_front(covers, id)));
@@ -136,14 +136,26 @@ class Triage {
       // The reduction may have led to another failure than `id`, which must not hide it.
       const std::vector<FailureId> ids = small.failure_ids();
       if (std::ranges::none_of(ids, std::bind_front(has_same_cause, id)))
-        explaining.insert(ids.front().faults.begin(), ids.front().faults.end());
+        explaining.insert(ids.front().faults);
     }
     take(with_failures(storm, [](const FailureId&) { return false; }));
 
-    const std::vector<std::string> dropped = faults_of(storm, [&](const FaultSpec& fault) {
-      return explaining.contains(std::string(info_of(fault.kind).name));
-    });
-    if (!dropped.empty()) examine(run_without(storm, dropped));
+    examine_behind(storm, explaining);
+  }
+
+  /// A failure that needs several kinds is gone without any one of them. Each is left out in turn,
+  /// because another failure may need the others.
+  void examine_behind(const AppRunResult& storm,
+                      const std::set<std::set<std::string>>& explaining) {
+    if (explaining.empty()) return;
+    const auto size = [](const std::set<std::string>& kinds) { return kinds.size(); };
+    for (const std::string& left_out : *std::ranges::max_element(explaining, {}, size)) {
+      const std::vector<std::string> dropped = faults_of(storm, [&](const FaultSpec& fault) {
+        const std::string kind(info_of(fault.kind).name);
+        return kind == left_out || explaining.contains({kind});
+      });
+      if (!dropped.empty()) examine(run_without(storm, dropped));
+    }
   }
 
   /// Leaves out ever smaller shares of the faults. The result has the symptom of `id`.

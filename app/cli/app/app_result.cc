@@ -220,6 +220,8 @@ std::string settle_text(const AppResult& result) {
 std::string exploration_text(const AppSearch& search) {
   const bool was_still_finding = search.last_new_run * 4 > search.runs * 3;
   const std::string found = count_text(search.behaviours, "behaviour") + " of the program, and ";
+  if (was_still_finding && search.runs_left == 0)
+    return found + "still new ones at the end; --budget makes more runs";
   if (was_still_finding)
     return fmt::format("{}still new ones at the end; --budget has up to {} to make", found,
                        count_text(search.runs_left, "more run"));

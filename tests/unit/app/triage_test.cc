@@ -90,6 +90,11 @@ TEST_CASE_METHOD(TriageWithoutRuns, "triage: a new stall is not reduced to an ac
   CHECK(with_faults(64, {.rule = "program-stalled", .threads = "known"}).has_failed());
 }
 
+TEST_CASE_METHOD(TriageWithoutRuns, "triage: two accepted kinds do not cover one of them alone") {
+  shown_by = [](auto& made) { return made.injected.contains("7") ? Ids{lost_by("")} : Ids(); };
+  CHECK(with_faults(64, lost_by("", {"kill", "pause"})).has_failed());
+}
+
 TEST_CASE_METHOD(TriageWithoutRuns, "triage: an accepted check does not hide the next one") {
   programs_of(scenario).front().system.checks = {{"first"}, {"second"}};
   shown_by = [](auto& made) {
