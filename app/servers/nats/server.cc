@@ -67,7 +67,8 @@ std::vector<Fix> nats_fixes() {
        "ephemeral consumer again when it is gone."},
       {never_acknowledged, input, "nats-never-acked",
        "Call Ack, Nak or Term for each message, also after an error. Pending messages count "
-       "towards MaxAckPending."},
+       "towards MaxAckPending. If the thread dump shows that your handler still waits, give that "
+       "wait a timeout."},
       {poison, input, "nats-poison-message",
        "No redelivery gets past this message. Publish it to a subject for dead letters, or log it, "
        "and then call Term."},

@@ -53,7 +53,8 @@ std::vector<Fix> rabbitmq_fixes() {
            "again and repeat basic.consume, or end the program so that it is started again."},
           {never_acknowledged, input, "rabbitmq-never-acked",
            "Send basic.ack or basic.nack for each delivery, also after an error. An unacknowledged "
-           "message stays with its consumer, and takes a place of the prefetch."},
+           "message stays with its consumer, and takes a place of the prefetch. If the thread dump "
+           "shows that your handler still waits, give that wait a timeout."},
           {poison, input, "rabbitmq-poison-message",
            "No redelivery gets past this message. Reject it with requeue=false, and give the queue "
            "an x-dead-letter-exchange. A quorum queue can do that itself with x-delivery-limit."},
