@@ -64,5 +64,5 @@ class InProject(AppCase):
     def draft(self, *options):
         """Returns: the text of the file with its comments unwrapped, and its one test."""
         text = self.command(0, "init", "--no-watch", "--print", *options, "--", "./run").stdout
-        (test,) = tomllib.loads(text)["test"].values()
+        test = tomllib.loads(text)
         return text.replace("\n# ", " "), test
