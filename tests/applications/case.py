@@ -64,5 +64,6 @@ class InProject(AppCase):
     def draft(self, *options):
         """Returns: the text of the file with its comments unwrapped, and its one test."""
         text = self.command(0, "init", "--no-watch", "--print", *options, "--", "./run").stdout
-        test = tomllib.loads(text)
+        file = tomllib.loads(text)
+        (test,) = file["test"].values() if "test" in file else [file]
         return text.replace("\n# ", " "), test

@@ -123,7 +123,8 @@ class Storms(WithWorker):
     @pytest.mark.nightly(every=3)
     def test_a_program_may_give_up_and_exit(self):
         result = self.search(0, self.BREAKS, "counts_all_failures", "fixed")
-        self.assertEqual((result["storms"], result["warnings"]), (2, ["crash"]))
+        self.assertEqual(result["storms"], 2)
+        self.assertIn("crash", result["faults"]["storm"]["warnings"])
 
     @pytest.mark.nightly(every=3)
     def test_a_dead_letter_gets_the_errors_of_its_server(self):
