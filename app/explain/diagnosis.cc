@@ -194,17 +194,23 @@ class VerdictReporter {
   // The result shows only the first finding of a run, so each has the mistakes of the others too.
   /// Enough faults use up any limit of attempts, so a storm cannot show that one is too low.
   void excuse_used_up_attempts() {
-    const auto is_given_up = [](const RecordGroup& group) {
-      const Mistake mistake = group.cause.fix != nullptr ? group.cause.fix->mistake : Mistake::none;
+    // The server also counts a delivery that a broken connection has kept from the program.
+    const bool may_be_at_limit =
+        std::cmp_greater_equal(run_.faults_begun(), seen_.client.deliveries_max);
+    const auto is_given_up = [&](const RecordGroup& group) {
+      if (group.cause.fix == nullptr) return may_be_at_limit;
+      const Mistake mistake = group.cause.fix->mistake;
       return mistake == Mistake::delivery_limit || mistake == Mistake::job_not_retried;
     };
     for (WrongRecords& own : std::exchange(wrong_, {})) {
-      const bool is_excused = std::erase_if(own.groups, is_given_up) > 0;
+      const bool is_excused =
+          own.rule == program_rules::lost && std::erase_if(own.groups, is_given_up) > 0;
       has_used_up_attempts_ = has_used_up_attempts_ || is_excused;
       if (!is_excused || !own.groups.empty()) wrong_.push_back(std::move(own));
     }
     if (has_used_up_attempts_)
-      result_.doubts.push_back(where() + "a storm used up all attempts of a message");
+      result_.doubts.push_back(where() +
+                               "records are missing, but a storm may have used up their attempts");
   }
 
   void report_wrong_records() {
