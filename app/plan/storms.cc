@@ -8,7 +8,7 @@
 namespace faultline::harness {
 namespace {
 
-// A storm costs about as much as two required runs, most of which share a batch.
+// Storms should add at most half to the cost of a search. `./dev bench app cost` measures that.
 constexpr std::uint64_t required_runs_per_storm = 5;
 constexpr std::uint64_t default_storms_min = 4;
 constexpr std::uint64_t default_storms_max = 16;
