@@ -62,6 +62,16 @@ OF_KAFKA = [
     ("group-id-changed", "kill", TOPIC | ONCE | ATOMIC | habit("new group"), habit()),
     ("marked-before-processing", "kill", TABLE | habit("marks first"), habit() | ATOMIC),
     ("position-stored-early", "kill --partitions 1", habit("position first"), habit("position")),
+    ("commit-of-held-input", "kill", TOPIC | habit("joins"), IDEMPOTENT),
+    ("retry-as-new-record", "lost-response", TOPIC | ONCE | habit("sends again"), habit()),
+    ("no-recovery", "pause", TOPIC | ATOMIC | habit("outlives its client"), habit()),
+    (
+        "transaction-without-generation",
+        "pause",
+        TOPIC | ONCE | habit("own transactions without generation"),
+        habit("own transactions"),
+    ),
+    ("new-partition-unread", "change --fail-on blocked --partitions 1", habit("position"), habit()),
     ("dual-write", WITH_TABLES, SERVICE | habit("event after row"), habit("event outbox")),
     (
         "outbox-marked-early",
@@ -85,6 +95,7 @@ OF_QUEUE = {
         ("redis-starts-at-end", "kill", habit("starts at the end"), habit()),
         ("redis-pending-not-claimed", "kill", {"recovers": False}, {"recovers": True}),
         ("redis-position-past-failure", "error-response", FORGET | habit("has no group"), habit()),
+        ("redis-no-confirm", "lasting-error", PUBLISH | habit("pushes in the background"), habit()),
         ("redis-repeated-write", "kill", PUBLISH | ONCE, IDEMPOTENT),
         ("redelivery-not-idempotent", "kill", TABLE | ONCE, IDEMPOTENT),
     ],
@@ -93,12 +104,20 @@ OF_QUEUE = {
         ("nats-starts-at-end", "kill", habit("starts at the end"), habit()),
         ("nats-max-deliver", "kill", habit("limits deliveries"), habit()),
         ("nats-no-confirm", "lost-request", PUBLISH | {"confirms": False}, {"confirms": True}),
+        ("nats-never-acked", "error-response", FORGET | {"timer_ms": 10**9}, {"errors": "requeue"}),
+        (
+            "nats-position-past-failure",
+            "error-response",
+            FORGET | {"ack": "none"} | habit("is ephemeral"),
+            ACK | habit(),
+        ),
         ("nats-memory-stream", "server-down", {"durable": False}, {"durable": True}),
         ("nats-repeated-publish", "kill", PUBLISH | ONCE, IDEMPOTENT),
     ],
     "rabbitmq": [
         ("rabbitmq-auto-ack", "kill", {"ack": "none"}, ACK),
         ("rabbitmq-no-confirm", "lost-request", PUBLISH | {"confirms": False}, {"confirms": True}),
+        ("rabbitmq-new-queue", "kill", habit("binds a new queue"), habit("binds its queue")),
         ("rabbitmq-transient", "server-down", {"durable": False}, {"durable": True}),
         ("rabbitmq-never-acked", "error-response", FORGET, {"errors": "requeue"}),
     ],
@@ -110,14 +129,12 @@ PAIRS = [Pair(*row) for row in OF_KAFKA] + [
     for fix, *rest in OF_ALL_QUEUES + rows
 ]
 
-# ../mistakes.py has the pairs that need the settings of librdkafka. These fixes have none.
+# ../mistakes.py has the pairs that need the settings of librdkafka. These fixes have none here.
 WITHOUT_PAIR = {
     "the fix is for another program": "rabbitmq-repeated-publish",
-    "the generator has no client for the server": "bulk-item-ignored store-not-idempotent "
-    "job-not-retried",
-    "it needs another client library": "epoch-raised transaction-without-generation "
-    "retry-as-new-record no-recovery",
-    "the generator has no such design": "commit-of-held-input file-rewritten-in-place "
-    "new-partition-unread redis-no-confirm nats-never-acked nats-position-past-failure "
-    "rabbitmq-new-queue",
+    "../shares/ has the programs": "share-early-ack share-ack-after-failure share-delivery-limit "
+    "share-starts-at-end share-repeated-send",
+    "an example is the pair": "bulk-item-ignored store-not-idempotent job-not-retried",
+    "../test_files.py has the pair": "file-rewritten-in-place",
+    "it takes a library that raises its epoch, and a fault that no search has": "epoch-raised",
 }

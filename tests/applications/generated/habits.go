@@ -7,7 +7,10 @@ import (
 	"os"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 )
 
 func groupOf(topic string) string {
@@ -79,4 +82,62 @@ func consumeFromPosition() {
 			inOrder(func() { process([]*kgo.Record{record}) }, save, choices.Habit == "position first")
 		}
 	}
+}
+
+// join writes the order that closes a ticket together with the one that has opened it.
+func join(order Order) error {
+	counted.Add(order)
+	for _, first := range counted.All() {
+		if order.Closes && !first.Closes && first.Ticket == order.Ticket {
+			return send("invoices", "", encoded(map[string]string{"opened": first.ID, "closed": order.ID}))
+		}
+	}
+	return nil
+}
+
+// sendImpatiently sends the value again whenever the producer takes long for it.
+func sendImpatiently(key string, value []byte) error {
+	for {
+		result := make(chan error, 1)
+		go func() { result <- send("invoices", key, value) }()
+		select {
+		case err := <-result:
+			return err
+		case <-time.After(workTime * 5):
+		}
+	}
+}
+
+// consumeWithOwnTransactions adds the offsets to each transaction by hand, as older libraries do.
+func consumeWithOwnTransactions() {
+	consumer := newClient(consumerOptions("orders", "earliest")...)
+	producer = newClient(brokers(), kgo.TransactionalID("own"), kgo.TransactionTimeout(15*time.Minute),
+		kgo.MaxVersions(kversion.V4_0_0()))
+	for {
+		records := consumer.PollRecords(ctx, 50).Records()
+		member, generation := consumer.GroupMetadata()
+		if choices.Habit == "own transactions without generation" {
+			member, generation = "", -1
+		}
+		for _, record := range records {
+			time.Sleep(time.Second)
+			check(producer.BeginTransaction())
+			process([]*kgo.Record{record})
+			addOffset(record, member, generation)
+			check(producer.EndTransaction(ctx, kgo.TryCommit))
+		}
+	}
+}
+
+func addOffset(record *kgo.Record, member string, generation int32) {
+	id, epoch, err := producer.ProducerID(ctx)
+	check(err)
+	partitions := []kmsg.TxnOffsetCommitRequestTopicPartition{
+		{Partition: record.Partition, Offset: record.Offset + 1, LeaderEpoch: -1}}
+	request := kmsg.TxnOffsetCommitRequest{TransactionalID: "own", ProducerID: id, ProducerEpoch: epoch,
+		Group: groupOf(record.Topic), MemberID: member, Generation: generation,
+		Topics: []kmsg.TxnOffsetCommitRequestTopic{{Topic: record.Topic, Partitions: partitions}}}
+	response, err := request.RequestWith(ctx, producer)
+	check(err)
+	check(kerr.ErrorForCode(response.Topics[0].Partitions[0].ErrorCode))
 }

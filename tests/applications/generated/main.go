@@ -46,6 +46,10 @@ var (
 )
 
 func check(err error) {
+	if err != nil && choices.Habit == "outlives its client" {
+		log.Print(err)
+		time.Sleep(1000 * time.Hour)
+	}
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -285,6 +289,9 @@ func main() {
 	}
 	if strings.HasPrefix(choices.Habit, "event outbox") {
 		go relayOutbox()
+	}
+	if strings.HasPrefix(choices.Habit, "own transactions") {
+		consumeWithOwnTransactions()
 	}
 	if choices.Input == "http" {
 		serve()

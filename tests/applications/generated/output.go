@@ -19,7 +19,7 @@ var (
 	producer *kgo.Client
 	database *sql.DB
 	caller   = http.Client{Timeout: 5 * time.Second}
-	counted  *Journal // The orders in the totals.
+	counted  *Journal // The orders in the totals, or in a join.
 )
 
 func openOutput() {
@@ -133,6 +133,12 @@ func write(orders []Order) error {
 	order := orders[0]
 	if strings.HasPrefix(choices.Habit, "event") {
 		return storeWithEvent(order)
+	}
+	switch choices.Habit {
+	case "joins":
+		return join(order)
+	case "sends again":
+		return sendImpatiently(order.Account, encoded(order))
 	}
 	message := map[string]any{"invoice": order, "at": time.Now().Format(time.RFC3339Nano)}
 	if writesWholeBatch() {

@@ -7,7 +7,8 @@ import pytest
 
 from applications.generated import runner
 from applications.generated.fixes import PAIRS, WITHOUT_PAIR
-from applications.mistakes import MISTAKES, app
+from applications.mistakes import MISTAKES, app, found_no_failure
+from ecosystem.real_services import STORES, install_store
 from support.program import FAULTLINE
 
 pytestmark = pytest.mark.ci
@@ -44,3 +45,18 @@ def test_following_the_fix_removes_the_failure(pair, tmp_path):
     fixed = result_of(pair.program(follows_fix=True), "--runs", runs)
     assert fixed.get("runs") and "failure" not in fixed, fixed["text"]
     assert fixed["inconclusive_runs"] == 0, fixed["text"]
+
+
+@pytest.mark.nightly(every=7)
+def test_an_id_from_the_record_removes_the_duplicates_in_a_store(tmp_path):
+    def result_of(source):
+        options = "--guarantee", "exactly-once", "--faults", "kill", "--runs", 4, "--settle", "1m"
+        channels = "--reads", "orders", *STORES["mongodb"].options
+        return app(FAULTLINE, tmp_path, *channels, *options, "--", "venv/bin/python", source)
+
+    with install_store("mongodb", tmp_path):
+        source = (tmp_path / "to_mongodb.py").read_text()
+        (tmp_path / "faulty.py").write_text(source.replace('"_id": order', '"order": order'))
+        faulty, fixed = result_of("faulty.py"), result_of("to_mongodb.py")
+    assert runner.mistakes_in(faulty) == {"store-not-idempotent"}, faulty["text"]
+    assert found_no_failure(fixed), fixed["text"]

@@ -134,8 +134,9 @@ class Choices:
     def arguments(self):
         """Returns the arguments of `faultline app`. They choose no fault, moment or wait."""
         has_dead_letters = self.errors == "dead-letter"
+        exchange = "amq.topic/" if self.habit.startswith("binds") else ""
         return [
-            *("--with", self.server, "--reads", f"{self.server}:orders"),
+            *("--with", self.server, "--reads", f"{self.server}:{exchange}orders"),
             *("--guarantee", self.guarantee, *self.output()),
             *(["--dead-letter", f"{self.server}:dead"] if has_dead_letters else []),
             *("--with", "http://registry:8081") * (self.duty in ("settings", "heartbeat")),

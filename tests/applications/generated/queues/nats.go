@@ -68,6 +68,8 @@ func (j *jetStream) consume(deliver func(message)) error {
 	switch choices.Habit {
 	case "starts at the end":
 		settings = jetstream.ConsumerConfig{DeliverPolicy: jetstream.DeliverNewPolicy}
+	case "is ephemeral":
+		settings = jetstream.ConsumerConfig{AckPolicy: jetstream.AckNonePolicy}
 	case "limits deliveries":
 		settings.MaxDeliver = 1
 	case "empties its queue":

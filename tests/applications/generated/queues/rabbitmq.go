@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"strings"
 	"sync"
 	"time"
 
@@ -32,7 +33,15 @@ func (r *rabbit) consume(deliver func(message)) error {
 	defer channel.Close()
 
 	arguments := amqp.Table{"x-queue-type": choices.System}
-	if _, err = channel.QueueDeclare("orders", choices.Durable, false, false, false, arguments); err != nil {
+	name := "orders"
+	if choices.Habit == "binds a new queue" {
+		name = ""
+	}
+	declared, err := channel.QueueDeclare(name, choices.Durable, false, false, false, arguments)
+	if err == nil && strings.HasPrefix(choices.Habit, "binds") {
+		err = channel.QueueBind(declared.Name, "orders", "amq.topic", false, nil)
+	}
+	if err != nil {
 		return err
 	}
 	if choices.Habit == "empties its queue" {
@@ -41,7 +50,7 @@ func (r *rabbit) consume(deliver func(message)) error {
 	if err = channel.Qos(8, 0, false); err != nil {
 		return err
 	}
-	deliveries, err := channel.Consume("orders", "", choices.Ack == "none", false, false, false, nil)
+	deliveries, err := channel.Consume(declared.Name, "", choices.Ack == "none", false, false, false, nil)
 	if err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"os"
+	"runtime"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -27,6 +28,11 @@ func (r *redisQueue) publish(name, body string) error {
 	if choices.Idempotent {
 		const once = "if redis.call('SADD', KEYS[2], ARGV[1]) == 1 then redis.call('RPUSH', KEYS[1], ARGV[1]) end return 1"
 		return r.Eval(background, once, []string{name, "pushed"}, body).Err()
+	}
+	if choices.Habit == "pushes in the background" {
+		go r.RPush(background, name, body)
+		runtime.Gosched() // The push leaves before the ack, but has no reply yet.
+		return nil
 	}
 	err := r.RPush(background, name, body).Err()
 	if choices.Failover == "ignores" && redis.HasErrorPrefix(err, "OOM") {
