@@ -47,6 +47,7 @@ void count_times_from(Time begin, LogHistory& history) {
     operation.invoked -= shift;
     if (operation.completion_index != no_event) operation.completed -= shift;
   }
+  count_times_from(begin, history.shares);
 }
 
 std::vector<EventRef> events_in_order(const LogHistory& history) {

@@ -31,13 +31,10 @@
 #include "base/strong.h"
 #include "base/time.h"
 #include "checkers/sentence.h"
+#include "checkers/share_history.h"
 #include "checkers/subject.h"
 
 namespace faultline::checkers {
-
-struct PartitionIndexTag;
-/// A partition of the history: an index into LogHistory::partitions.
-using PartitionIndex = Strong<PartitionIndexTag, std::uint32_t>;
 
 /// The event index that marks a missing completion.
 inline constexpr std::uint32_t no_event = std::numeric_limits<std::uint32_t>::max();
@@ -65,8 +62,6 @@ enum class OperationKind : std::uint8_t {
   /// The completion lists the group's committed offsets, with no_offset where none is committed.
   offset_fetch,
 };
-
-enum class Outcome : std::uint8_t { ok, fail, indefinite };
 
 /// The acks setting of a send, with the values of Kafka's wire protocol. Only `all` guarantees that
 /// the records are not lost.
@@ -191,6 +186,7 @@ struct LogHistory {
   /// The topic and index of each partition, if known.
   std::map<PartitionIndex, TopicPartition> topic_partitions{};
   Names names{};  // The names of clients, servers and values.
+  ShareHistory shares{};
 
   std::span<const LogRecord> records_of(const LogOperation& operation) const {
     return std::span(records).subspan(operation.first_record, operation.record_count);
@@ -334,6 +330,7 @@ class HistoryRecorder {
   void add_fault(FaultInterval fault) { history_.faults.push_back(std::move(fault)); }
   /// Returns the display names of clients, servers and values.
   Names& names() { return history_.names; }
+  ShareHistory& shares() { return history_.shares; }
 
   const LogHistory& history() const { return history_; }
   LogHistory take() &&;

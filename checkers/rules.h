@@ -66,6 +66,13 @@ inline constexpr std::string_view illegal_transition = "illegal-transition";
 inline constexpr std::string_view partition_granted_twice = "partition-granted-twice";
 inline constexpr std::string_view coordinator_differs = "coordinator-differs";
 
+// The delivery state of share groups, at leaders and coordinators.
+inline constexpr std::string_view share_stale_epoch = "share-stale-epoch";
+inline constexpr std::string_view share_store_differs = "share-store-differs";
+inline constexpr std::string_view share_illegal_step = "share-illegal-step";
+inline constexpr std::string_view share_lock_time = "share-lock-time";
+inline constexpr std::string_view share_not_stored = "share-not-stored";
+
 // The controller's decisions.
 inline constexpr std::string_view broker_epoch_went_back = "broker-epoch-went-back";
 inline constexpr std::string_view broker_epoch_reused = "broker-epoch-reused";
@@ -176,6 +183,18 @@ inline constexpr std::string_view processed_twice = "processed-twice";
 inline constexpr std::string_view never_processed = "never-processed";
 inline constexpr std::string_view lost_by_group = "lost-by-group";
 inline constexpr std::string_view redelivered = "redelivered";
+
+// What the members of share groups see.
+inline constexpr std::string_view share_bad_delivery = "share-bad-delivery";
+inline constexpr std::string_view share_bad_ack = "share-bad-ack";
+inline constexpr std::string_view share_double_hold = "share-double-hold";
+inline constexpr std::string_view share_redelivered = "share-redelivered";
+inline constexpr std::string_view share_delivery_count = "share-delivery-count";
+inline constexpr std::string_view share_lost = "share-lost";
+inline constexpr std::string_view share_start_offset = "share-start-offset";
+inline constexpr std::string_view share_dead_letter = "share-dead-letter";
+inline constexpr std::string_view share_stuck = "share-stuck";
+inline constexpr std::string_view share_exhausted = "share-exhausted";
 
 // Queues, sets, counters, ids and banks.
 inline constexpr std::string_view lost_message = "lost-message";

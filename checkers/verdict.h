@@ -108,6 +108,21 @@ struct LostRecord {
   std::uint32_t record = 0;  // An index into LogHistory::records.
 };
 
+/// What the share groups of a history have done, in records.
+struct ShareTotals {
+  std::uint64_t records = 0;  // Those that had to be finished. The next four are parts of it.
+  std::uint64_t accepted = 0;
+  std::uint64_t rejected = 0;
+  std::uint64_t in_doubt = 0;   // An ACCEPT or REJECT has an unknown outcome.
+  std::uint64_t exhausted = 0;  // Their attempts ran out, if lost responses are counted.
+  std::uint64_t deliveries = 0;
+  std::uint64_t deliveries_of_known_leader = 0;
+  std::uint64_t acknowledgements = 0;  // Only the successful ones.
+  std::uint64_t start_offsets = 0;     // How often one was read.
+  std::uint64_t dead_letters = 0;
+  std::uint64_t missing_dead_letters = 0;
+};
+
 struct Verdict {
   enum class Outcome : std::uint8_t { valid, invalid, unknown };
 
@@ -122,6 +137,7 @@ struct Verdict {
   Impact impact;  // The impact, which is set for the history of a log, a queue or a set.
   std::vector<LostRecord> lost;             // In the order in which they were sent.
   LinearizabilityCoverage linearizability;  // Only LogPromises::real_time fills this in.
+  ShareTotals shares;
 
   /// Returns how often the anomaly `name` occurred.
   std::uint64_t count(std::string_view name) const;

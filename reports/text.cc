@@ -6,6 +6,7 @@
 #include <map>
 
 #include "reports/finding.h"
+#include "reports/record_life.h"
 
 namespace faultline::reports {
 
@@ -58,6 +59,18 @@ std::string names(const std::vector<std::string>& list) {
                      list.size() - shown);
 }
 
+std::string life_text(const std::optional<RecordLife>& life) {
+  if (!life) return {};
+  std::string text = "      the life of this record:\n";
+  for (const LifeStep& step : life->steps) {
+    text += wrapped(step.who + ": " + step.what + (step.ending.empty() ? "" : "; ") + step.ending,
+                    fmt::format("      {} {:>12}  ", step.is_offending ? '>' : ' ',
+                                checkers::seconds_text(Time(step.from))),
+                    std::string(24, ' '));
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string rows_text(std::span<const Row> rows) {
@@ -88,6 +101,7 @@ std::string findings_text(const Verdict& verdict, const checkers::LogHistory* hi
       if (history != nullptr)
         text += wrapped(checkers::describe(*history, operation), "      ", "        ");
     }
+    if (history != nullptr) text += life_text(record_life(*finding, *history));
     if (entry.count > 1) text += fmt::format("      and {} more like it\n", entry.count - 1);
   }
   return text;

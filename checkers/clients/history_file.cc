@@ -6,6 +6,7 @@
 
 #include "base/stable_sort.h"
 #include "checkers/clients/session_lines.h"
+#include "checkers/clients/share_lines.h"
 #include "checkers/formats/convert/to_log.h"
 #include "checkers/formats/history_jsonl.h"
 #include "checkers/formats/write/write_value.h"
@@ -91,6 +92,10 @@ void write_history_file(const RunHistory& history, const formats::TextSink& sink
     header += R"(,"zookeeper":)" + json.write(*history.sessions);
     std::ranges::move(session_lines(*history.sessions, json), std::back_inserter(lines));
   }
+  if (!history.log.shares.groups.empty()) {
+    header += R"(,"shares":)" + json.write(history.log.shares);
+    std::ranges::move(share_lines(history.log.shares, json), std::back_inserter(lines));
+  }
 
   formats::write_history(history.log, sink, header);
   stable_sort_by(lines, &EventLine::at);
@@ -115,7 +120,11 @@ class HistoryFileReader::Parts {
  public:
   Result<> add(const formats::Event& event, const formats::EventReader& reader) {
     if (++line_ == 2) TRY(read_header(reader));
-    if (file_.guarantees.log) return log_->add(event, reader);
+    if (file_.guarantees.log) {
+      TRY(log_->add(event, reader));
+      if (!formats::is_share_line(event)) return {};
+      return add_share_line(event, reader, json_, shares_);
+    }
 
     constexpr std::int64_t time_max = INT64_MAX / 8;
     if (!event.time || *event.time < 0 || *event.time > time_max)
@@ -131,6 +140,7 @@ class HistoryFileReader::Parts {
   Result<HistoryFile> take(const formats::EventReader& reader) {
     if (line_ == 1) TRY(read_header(reader));
     if (line_ > 1 && file_.guarantees.log) file_.log = std::move(*log_).take();
+    file_.log.shares = std::move(shares_);
     if (sessions_) sessions_->finish();
     return std::move(file_);
   }
@@ -155,6 +165,7 @@ class HistoryFileReader::Parts {
     TRY(read("guarantees", file_.guarantees));
     TRY(read("objects", file_.objects));
     TRY(read("zookeeper", file_.sessions));
+    TRY(read("shares", shares_));
     if (file_.sessions) sessions_.emplace(*file_.sessions, json_);
 
     for (const MeasureBound& bound : file_.guarantees.bounds) {
@@ -167,6 +178,8 @@ class HistoryFileReader::Parts {
       return reader.error(R"(a property of the first line has no "command")");
     if (file_.guarantees.log && (file_.sessions || !file_.objects.empty()))
       return reader.error("the first line has a log beside objects or sessions");
+    if (!file_.guarantees.log && !shares_.groups.empty())
+      return reader.error(R"(the first line has "shares", so its "guarantees" need a "log")");
     return {};
   }
 
@@ -206,6 +219,7 @@ class HistoryFileReader::Parts {
   JsonMapping json_{file_.log};
   std::unique_ptr<formats::LogConverter> log_ = formats::make_log_converter();
   std::optional<coordination::SessionReader> sessions_;
+  ShareHistory shares_;
   std::uint64_t line_ = 1;
   Time last_time_{};
 };

@@ -8,6 +8,7 @@
 #include "checkers/coordination/rules.h"
 #include "checkers/finding_list.h"
 #include "checkers/formats/check_text.h"
+#include "checkers/shares/check_shares.h"
 
 namespace faultline::checkers {
 namespace {
@@ -84,6 +85,11 @@ Result<Verdict> check_history(const RunHistory& history, linearizability::Option
     promises.tolerated = guarantees.tolerated;
     verdict = is_promised ? check_run_log(history.log, promises)
                           : check_run_log(history.log, promises, {});
+    if (is_promised) {
+      Verdict of_shares = check_shares(history.log, promises);
+      verdict.shares = of_shares.shares;
+      add_part(verdict, std::move(of_shares));
+    }
   }
 
   search.names.processes = history.log.names.processes;

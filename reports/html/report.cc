@@ -72,6 +72,29 @@ std::string parts_html(const Summary& summary) {
   return html;
 }
 
+// The bars show the order of the instants and not their distance, because a hold of a millisecond
+// may follow one of a minute.
+std::string life_html(const RecordLife& life) {
+  std::vector<Duration> instants;
+  for (const LifeStep& step : life.steps) instants.insert(instants.end(), {step.from, step.until});
+  std::ranges::sort(instants);
+  instants.erase(std::unique(instants.begin(), instants.end()), instants.end());
+  const auto percent = [&](Duration at) {
+    return 100 * (std::ranges::lower_bound(instants, at) - instants.begin()) / std::ssize(instants);
+  };
+
+  std::string html;
+  for (const LifeStep& step : life.steps) {
+    html +=
+        fmt::format(R"(<tr{}>{}{}{}{}<td><i style="margin-left:{}%;width:{}%"></i></td></tr>)",
+                    step.is_offending ? R"( class="wrong")" : "",
+                    element("td", checkers::seconds_text(Time(step.from))), element("td", step.who),
+                    element("td", step.what), element("td", step.ending), percent(step.from),
+                    percent(step.until) - percent(step.from));
+  }
+  return html;
+}
+
 // Returns the text from `open` up to `close`. The markers cannot occur in the page's content,
 // because they begin with '<', which is always escaped there.
 Result<std::string_view> part_of_report(std::string_view page, std::string_view open,
@@ -203,6 +226,8 @@ std::string render_report(const Summary& summary, const Diagram& diagram) {
        {"command", shown(summary.command)},
        {"subject", summary.explanation.history ? shown(summary.explanation.history->subject) : ""},
        {"history", history_html(summary.explanation.history)},
+       {"record", summary.life ? shown(summary.life->subject) : ""},
+       {"life", summary.life ? life_html(*summary.life) : ""},
        {"causes", std::to_string(groups.size())},
        {"cause", groups.size() > 1 ? shown(group_text(groups.front())) : ""},
        {"further", further_groups_html(groups)},

@@ -16,6 +16,7 @@ void set_finding(Summary& summary, const checkers::Finding& finding,
   summary.sentence = finding_text(finding, history);
   summary.promise = rule.promise;
   summary.source = rule.source;
+  if (history != nullptr) summary.life = record_life(finding, *history);
 
   const std::vector<Cause>& chain = summary.explanation.chain;
   constexpr std::size_t max_headline_bytes = 120;

@@ -16,6 +16,7 @@
 #include "reports/explanation.h"
 #include "reports/fault_matrix.h"
 #include "reports/html/assets.h"
+#include "reports/record_life.h"
 #include "reports/row.h"
 
 namespace faultline::reports {
@@ -33,8 +34,9 @@ struct Summary {
   std::string promise{};
   std::string source{};
   Explanation explanation{};
-  std::string details{};        // All findings in prose.
-  std::string findings = "[]";  // A JSON array of findings, as reports/finding.h formats them.
+  std::optional<RecordLife> life{};  // Set if the finding is about a record of a share group.
+  std::string details{};             // All findings in prose.
+  std::string findings = "[]";       // A JSON array of findings, as reports/finding.h formats them.
   checkers::Impact impact{};
   /// The impact in the original run, before shrinking.
   std::optional<checkers::Impact> impact_as_found{};

@@ -71,6 +71,13 @@ void list_fields(const JsonFields& field, Explanation& it) {
   if (field.reading || it.groups.size() > 1) field("groups", it.groups);
   if (field.reading || !it.sequences.empty()) field("sequences", it.sequences);
 }
+void list_fields(const JsonFields& field, LifeStep& it) {
+  field("from_ns", it.from)("until_ns", it.until)("who", it.who)("what", it.what);
+  field("ending", it.ending)("is_offending", it.is_offending);
+}
+void list_fields(const JsonFields& field, RecordLife& it) {
+  field("subject", it.subject)("steps", it.steps);
+}
 void list_fields(const JsonFields& field, Summary& it) {
   field("name", it.name)("verdict", it.verdict)("anomaly", it.anomaly)("headline", it.headline)(
       "sentence", it.sentence);
@@ -81,6 +88,7 @@ void list_fields(const JsonFields& field, Summary& it) {
       "needs", it.needs);
   field("explanation", it.explanation)("service", it.service)("covered", it.covered);
   field("details", it.details)("scenario", it.scenario)("real", it.is_real);
+  if (field.reading || it.life) field("life", it.life);
   if (it.is_real) field("scenario_as_run", it.scenario_as_run);
   if (field.reading || !it.matrix.rows.empty()) field("matrix", it.matrix);
 }

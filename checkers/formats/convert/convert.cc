@@ -47,6 +47,9 @@ Result<LeftOut> copy(EventReader& reader, EventWriter& writer) {
 Result<LeftOut> convert_log(EventReader& reader, Format to, const WriteOptions& options,
                             const TextSink& sink) {
   const checkers::LogHistory history = TRY(read_log(reader));
+  if (reader.header().contains("shares"))
+    return reader.error(
+        "a history with share groups cannot be converted; `faultline check` reads it as it is");
   if (to == Format::jsonl) {
     std::string header;
     if (const Value guarantees = reader.header().find("guarantees"); !guarantees.is_nil())

@@ -73,6 +73,7 @@ class OwnConverter final : public LogConverter {
     reader_ = &reader;
     event_ = &event;
     if (!header_read_) TRY(read_header());
+    if (is_share_line(event) && reader.header().contains("guarantees")) return {};
     TRY(builder_.make_room(reader));
     TRY(read_fields());
     if (!event.client) return read_fault();

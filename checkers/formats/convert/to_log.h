@@ -38,4 +38,11 @@ std::unique_ptr<LogConverter> make_kafka_converter();
 /// Reads all events of `reader` as a history. Uses our dialect if the file has our format.
 Result<checkers::LogHistory> read_log(EventReader& reader);
 
+/// The "process" of the lines about share groups. A LogConverter skips them, and
+/// checkers/clients/share_lines.h reads them.
+inline constexpr std::string_view share_process = "share";
+inline bool is_share_line(const Event& event) {
+  return !event.client && event.fields.find("process").text() == share_process;
+}
+
 }  // namespace faultline::formats

@@ -1,0 +1,1 @@
+faultline_component(share_checker DEPS log_checker checkers base)
