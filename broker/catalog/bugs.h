@@ -102,6 +102,9 @@ inline constexpr Bug kafka_16147{
 inline constexpr Bug kafka_9801{
     "kafka-9801", "a static member that returns before SyncGroup is replaced silently",
     "the group rebalances"};
+inline constexpr Bug kafka_20742{
+    "kafka-20742", "a partition that is added to a share group's topic starts at its end",
+    "it starts at offset 0"};
 inline constexpr Bug kafka_5600{"kafka-5600", "a coordinator stops loading after its first read",
                                 "it reads to the log end"};
 inline constexpr Bug commit_of_old_generation{
@@ -114,6 +117,16 @@ inline constexpr Bug unstable_offset_served{
 inline constexpr Bug coordinator_answers_early{
     "coordinator-answers-early", "a coordinator responds when its records are appended",
     "a coordinator responds when the high watermark has passed its records"};
+inline constexpr Bug kafka_19476{
+    "kafka-19476", "the lock of an accepted record expires while its state is being written",
+    "an acknowledgement ends the lock at once"};
+inline constexpr Bug kafka_19954{
+    "kafka-19954",
+    "a share-partition that was loaded in the middle of a batch acquires the whole batch",
+    "it acquires nothing below its start offset"};
+inline constexpr Bug kafka_19859{
+    "kafka-19859", "when the log's start moves, a share-partition's start offset moves too far",
+    "it passes only finished records and those that have left the log"};
 inline constexpr Bug tombstone_dropped_early{
     "tombstone-dropped-early", "compaction drops a tombstone at once",
     "compaction keeps a tombstone for delete.retention.ms"};
@@ -179,10 +192,14 @@ inline constexpr std::array of_broker{&kip_101,
                                       &aborts_forgotten,
                                       &kafka_16147,
                                       &kafka_9801,
+                                      &kafka_20742,
                                       &kafka_5600,
                                       &commit_of_old_generation,
                                       &unstable_offset_served,
                                       &coordinator_answers_early,
+                                      &kafka_19476,
+                                      &kafka_19954,
+                                      &kafka_19859,
                                       &tombstone_dropped_early,
                                       &compaction_past_last_stable,
                                       &aborted_record_supersedes,

@@ -77,6 +77,11 @@ inline constexpr Probe member_leaves{
     .meaning = "a client sends LeaveGroup to a coordinator, its subject",
     .on_client = true,
     .has_subject = true};
+inline constexpr Probe member_acknowledges{
+    .name = "member_acknowledges",
+    .meaning = "a member of a share group sends acknowledgements to a leader, its subject",
+    .on_client = true,
+    .has_subject = true};
 inline constexpr Probe member_commits{
     .name = "member_commits",
     .meaning = "a client sends OffsetCommit to a coordinator, its subject",
@@ -111,6 +116,20 @@ inline constexpr Probe transaction_ended{
     .name = "transaction_ended",
     .meaning = "a client hears that its transaction is decided, while the markers are on their way",
     .on_client = true};
+inline constexpr Probe share_state_loaded{"share_state_loaded",
+                                          "a leader has loaded a share group's delivery state"};
+inline constexpr Probe share_state_written{"share_state_written",
+                                           "a leader learns that delivery state is stored"};
+inline constexpr Probe share_write_retried{
+    "share_write_retried", "a read or a write of delivery state has failed, and is repeated"};
+inline constexpr Probe share_state_fenced{
+    "share_state_fenced", "a coordinator refuses a leader's delivery state as outdated"};
+inline constexpr Probe share_lock_expired{"share_lock_expired",
+                                          "the lock of an acquired record expires"};
+inline constexpr Probe share_attempts_exhausted{"share_attempts_exhausted",
+                                                "the last delivery attempt of a record ends"};
+inline constexpr Probe dead_letter_written{
+    "dead_letter_written", "a dead letter is written, and its record is not yet archived"};
 inline constexpr Probe coordinator_loads{
     "coordinator_loads", "a broker begins to load a partition of an internal topic"};
 inline constexpr Probe controller_behind_leader{
@@ -148,6 +167,14 @@ inline constexpr Probe transaction_timed_out{
     "transaction_timed_out", "a coordinator aborts a transaction that has taken too long"};
 inline constexpr Probe decision_resumed{
     "decision_resumed", "a new coordinator finds a decision whose markers may be missing"};
+inline constexpr Probe share_partition_added{
+    "share_partition_added", "a share group finds a new partition of a topic that it knows"};
+inline constexpr Probe share_offsets_reset{"share_offsets_reset",
+                                           "a coordinator sets the start offsets of a share group"};
+inline constexpr Probe share_member_expired{
+    "share_member_expired", "a coordinator removes a silent member of a share group"};
+inline constexpr Probe share_leader_fenced{
+    "share_leader_fenced", "a coordinator refuses delivery state to a leader that was replaced"};
 inline constexpr Probe static_return_amid_sync{
     "static_return_amid_sync",
     "a static member restarts while its group waits for the leader's assignment"};
@@ -179,6 +206,7 @@ inline constexpr std::array of_broker{&isr_grows,
                                       &member_syncs,
                                       &member_heartbeats,
                                       &member_leaves,
+                                      &member_acknowledges,
                                       &member_commits,
                                       &member_fetches_offsets,
                                       &producer_inits,
@@ -200,6 +228,17 @@ inline constexpr std::array of_broker{&isr_grows,
                                       &end_repeated,
                                       &transaction_timed_out,
                                       &decision_resumed,
+                                      &share_state_loaded,
+                                      &share_state_written,
+                                      &share_write_retried,
+                                      &share_state_fenced,
+                                      &share_lock_expired,
+                                      &share_attempts_exhausted,
+                                      &dead_letter_written,
+                                      &share_partition_added,
+                                      &share_offsets_reset,
+                                      &share_member_expired,
+                                      &share_leader_fenced,
                                       &static_return_amid_sync};
 
 }  // namespace faultline::probes

@@ -52,6 +52,8 @@ class Cluster {
   ClientResult<Leader> leader(const TopicPartition& partition, Time deadline);
   /// Returns the topic's partition count. Suspends. Errors: as leader().
   ClientResult<std::int32_t> partition_count(const std::string& topic, Time deadline);
+  /// Asks one broker once, unless the topic's metadata are fresh. Suspends.
+  ClientResult<> refresh_if_needed(const std::string& topic, Time deadline);
   /// Call when a broker has contradicted the cached metadata of `topic`.
   void mark_stale(std::string_view topic);
   /// Records a broker's endpoint that came in a response other than Metadata.
@@ -151,7 +153,6 @@ class Cluster {
   ClientResult<protocol::MetadataResponse> ask_metadata(const protocol::MetadataRequest& request,
                                                         Time deadline);
   ClientResult<> refresh(Time deadline);
-  ClientResult<> refresh_if_needed(const std::string& topic, Time deadline);
   bool is_fresh(const TopicMetadata& topic) const;
   void note_throttle(std::int32_t id, std::int32_t throttle_time_ms);
 

@@ -48,6 +48,7 @@ void Coordinator::reach_probe_of(protocol::ApiKey api, std::int32_t broker) {
     case ApiKey::join_group: return reachable(probes::member_joins, broker);
     case ApiKey::sync_group: return reachable(probes::member_syncs, broker);
     case ApiKey::heartbeat:
+    case ApiKey::share_group_heartbeat:
     case ApiKey::consumer_group_heartbeat: return reachable(probes::member_heartbeats, broker);
     case ApiKey::leave_group: return reachable(probes::member_leaves, broker);
     case ApiKey::offset_commit: return reachable(probes::member_commits, broker);

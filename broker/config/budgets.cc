@@ -54,8 +54,9 @@ MemoryBudget memory_budget(const BrokerConfig& config) {
       config.is_alone() ? 0 : sum_of(node_pool_sizes) + follower_sessions_bytes_max(config);
   // The memory that aborted transactions take at the limit that `LogCommons` sets.
   constexpr std::int64_t aborted_transactions = 112 * mebibyte;
-  const std::int64_t coordinators =
-      config.group_coordinator_max_bytes + config.transaction_coordinator_max_bytes;
+  const std::int64_t coordinators = config.group_coordinator_max_bytes +
+                                    config.transaction_coordinator_max_bytes +
+                                    config.share_leader_max_bytes;
 
   return {.traffic = sum_of(client_pool_sizes(config)) + nodes + unwritten_bytes_max(config) +
                      config.log_cache_bytes + decompression + cleaner +

@@ -45,6 +45,10 @@ constexpr RetiredKeys retired_keys[] = {
     {"auto.include.jmx.reporter, metrics.jmx.blacklist, metrics.jmx.whitelist",
      "there is no JMX; use metrics.listener"},
     {"group.coordinator.new.enable, eligible.leader.replicas.enable", "this is always on"},
+    {"group.share.enable, unstable.api.versions.enable, unstable.feature.versions.enable",
+     "share groups are on by default, and there are no unstable versions"},
+    {"group.share.max.groups", "group.coordinator.max.bytes limits all groups"},
+    {"group.share.persister.class.name", "the group's coordinator stores the delivery state"},
 };
 
 }  // namespace

@@ -113,8 +113,8 @@ constexpr std::array topic_keys{
              22}
         .without_effect(),
     TopicKey{"errors.deadletterqueue.group.enable",
-             &TopicConfig::errors_deadletterqueue_group_enable, "There are no share groups."}
-        .without_effect(),
+             &TopicConfig::errors_deadletterqueue_group_enable,
+             "Whether share groups may write their dead letters to this topic."},
     TopicKey{"local.retention.bytes", &TopicConfig::local_retention_bytes, no_tiers, -2}
         .without_effect(),
     TopicKey{"local.retention.ms", &TopicConfig::local_retention_ms, no_tiers, -2}.without_effect(),

@@ -35,11 +35,11 @@ struct TopicConfig {
   std::int64_t max_compaction_lag_ms = INT64_MAX;
   std::string min_cleanable_dirty_ratio = "0.5";
   std::int64_t min_compaction_lag_ms = 0;
+  bool errors_deadletterqueue_group_enable = false;
   // These settings have no effect. They are only checked and stored.
   std::int32_t compression_gzip_level = -1;
   std::int32_t compression_lz4_level = 9;
   std::int32_t compression_zstd_level = 3;
-  bool errors_deadletterqueue_group_enable = false;
   std::int64_t local_retention_bytes = -2;
   std::int64_t local_retention_ms = -2;
   bool preallocate = false;

@@ -37,8 +37,8 @@ void Controller::begin_features() {
 }
 
 // Upgrades a cluster from an older release to the highest metadata.version that all registered
-// brokers know. The other features are enabled together with the coordinators. Later upgrades do
-// not change those features, because an operator may have lowered their levels since.
+// brokers know. Each other feature is enabled together with the level that brings it. Later
+// upgrades do not change that feature, because an operator may have lowered its level since.
 void Controller::finish_upgrade() {
   const FeatureRange* own = find(config_.features, metadata::metadata_version);
   const std::int16_t before = level_of(image_, metadata::metadata_version);
@@ -54,7 +54,10 @@ void Controller::finish_upgrade() {
   const bool coordinators_begin = before < metadata::metadata_version_of_coordinators;
   std::vector<FeatureUpdate> updates{{own->name, known, LevelChange::up}};
   for (const FeatureRange& feature : config_.features) {
-    if (coordinators_begin && &feature != own)
+    const std::int16_t since = feature.name == metadata::share_version
+                                   ? metadata::metadata_version_of_shares
+                                   : metadata::metadata_version_of_coordinators;
+    if (before < since && since <= known && &feature != own)
       updates.push_back({feature.name, feature.max, LevelChange::up});
   }
   if (!update_features(updates, false) || !coordinators_begin) return;

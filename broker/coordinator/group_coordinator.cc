@@ -70,6 +70,26 @@ Outcome<> decide_on_shard(const ShardWork& work, const ManyGroups& groups,
   return {};
 }
 
+template <class Response, class Request>
+Response decide_share_state(const Shards& shards, const Request& request) {
+  Response response;
+  bool has_written = false;
+  const auto decision = [&](group::GroupMachine& machine, Step& step) {
+    response = machine.share_state(step, request);
+    has_written = !step.records.empty();
+  };
+  const auto decide = [&]() -> Outcome<> {
+    const std::shared_ptr<Shard> shard = TRY(shards.of_key(request.group_id));
+    TRY(shard->check_not_stalled());
+    TRY(shard->step<group::GroupMachine>(decision));
+    // Only a commit of its own shows a coordinator that it has not been replaced.
+    return has_written ? shard->wait_committed() : shard->confirm_leading();
+  };
+  if (const Outcome<> decided = decide(); !decided)
+    return group::share_state_errors<Response>(request, decided.error().code);
+  return response;
+}
+
 }  // namespace
 
 GroupCoordinator::GroupCoordinator(const CoordinatorHost& host, const BrokerConfig& config)
@@ -140,6 +160,16 @@ std::vector<GroupVerdict> GroupCoordinator::decide_each(const ManyGroups& groups
     for (const std::size_t verdict : work.verdicts) verdicts[verdict].error = error;
   }
   return verdicts;
+}
+
+protocol::ReadShareGroupStateResponse GroupCoordinator::read_share_state(
+    const protocol::ReadShareGroupStateRequest& request) const {
+  return decide_share_state<protocol::ReadShareGroupStateResponse>(shards_, request);
+}
+
+protocol::WriteShareGroupStateResponse GroupCoordinator::write_share_state(
+    const protocol::WriteShareGroupStateRequest& request) const {
+  return decide_share_state<protocol::WriteShareGroupStateResponse>(shards_, request);
 }
 
 }  // namespace faultline::coordinator

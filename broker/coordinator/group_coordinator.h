@@ -63,6 +63,14 @@ class GroupCoordinator {
   /// commits of all shards. Suspends.
   std::vector<GroupVerdict> decide_each(const ManyGroups& groups, MemoryCharge& memory) const;
 
+  /// These serve the leader of a share group's partitions. A result proves that this broker was the
+  /// coordinator after the call began. Suspends. Errors, in each partition: as decide() and
+  /// GroupMachine::share_state().
+  protocol::ReadShareGroupStateResponse read_share_state(
+      const protocol::ReadShareGroupStateRequest& request) const;
+  protocol::WriteShareGroupStateResponse write_share_state(
+      const protocol::WriteShareGroupStateRequest& request) const;
+
  private:
   const CoordinatorHost host_;
   group::GroupMemory memory_;

@@ -41,6 +41,8 @@ struct Lanes {
 inline constexpr Lanes add_partitions_lanes{/*first=*/0, /*count=*/3};
 inline constexpr Lanes marker_lanes{/*first=*/3, /*count=*/3};
 inline constexpr Lanes marker_retry_lanes{/*first=*/6, /*count=*/1};
+inline constexpr Lanes share_state_lanes{/*first=*/7, /*count=*/5};
+inline constexpr int dead_letter_lane = 12;
 
 template <class Item>
 class RequestBatcher {

@@ -121,8 +121,8 @@ Outcome<> Shard::append(const protocol::BatchView& batch) {
 // append proves that this broker still leads. The batch is empty, so it does not change the state.
 Outcome<> Shard::confirm_leading() {
   TRY(check_not_stalled());
-  if (partition_->leading()->isr().committed().replicas.size() == 1) return {};
-  TRY(append(batch_of_step(begin_step())));
+  if (partition_->leading()->isr().committed().replicas.size() > 1)
+    TRY(append(batch_of_step(begin_step())));
   return wait_committed();
 }
 

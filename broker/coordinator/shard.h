@@ -119,7 +119,7 @@ class Shard : public std::enable_shared_from_this<Shard> {
 
   /// Proves that no other broker had taken over at the time of the call. Reads that must not be
   /// stale call this first, because a broker that is cut off does not learn that it was replaced.
-  /// Suspends. Errors: as wait_committed().
+  /// Suspends, at least as long as wait_committed(), and has its errors.
   Outcome<> confirm_leading();
 
   /// Suspends until a step wakes `request_id`, the shard ends, or other code sets `wakeup`. The

@@ -347,6 +347,8 @@ std::string fix_for_limit(const std::string& limit) {
     return "delete unused groups with `faultline group delete`, or " + raise;
   if (limit == "transaction.coordinator.max.bytes")
     return "let applications reuse their transactional ids, or " + raise;
+  if (limit == "share.leader.max.bytes" || limit == "group.share.max.share.sessions")
+    return "stop the share consumers that you do not need, or " + raise;
   if (limit == "aborted_transactions")
     return "find the application that aborts its transactions, and lower the retention of these "
            "topics";

@@ -7,7 +7,7 @@
 #include "broker/coordinator/group_coordinator.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/monitor/metrics.h"
-#include "broker/protocol/messages/list_offsets.h"
+#include "broker/node/partition_ends.h"
 
 namespace faultline {
 namespace {
@@ -17,24 +17,30 @@ namespace {
 constexpr std::size_t commit_bytes_max = 20 << 20;
 constexpr std::size_t bytes_per_commit = 120;  // This size excludes the labels.
 
-constexpr Duration leaders_timeout = 2s;
-// Metrics use their own connection to each leader. The coordinators use the lanes from 0 upwards.
-constexpr int metrics_lane = -1;
-constexpr std::int64_t latest_offset = -1;
-
-using PartitionEnds = std::map<TopicPartition, std::optional<std::int64_t>>;
-
 struct Commits {
   struct Commit {
     monitor::Labels labels;
     std::int64_t offset = 0;
     PartitionEnds::const_iterator end;
+    std::optional<std::int64_t> share_progress;  // Only a share group has it.
   };
 
   std::deque<Commit> all;
   PartitionEnds ends;
   std::size_t bytes = 0;
   std::size_t left_out = 0;
+
+  void add(const monitor::Labels& of_group, const TopicPartition& partition, std::int64_t offset,
+           std::optional<std::int64_t> share_progress = {}) {
+    const std::size_t more = bytes_per_commit + of_group.text().size() + partition.topic.size();
+    if (bytes + more > commit_bytes_max) {
+      ++left_out;
+      return;
+    }
+    bytes += more;
+    all.push_back({of_group.with("topic", partition.topic).with("partition", partition.partition),
+                   offset, ends.try_emplace(partition).first, share_progress});
+  }
 };
 
 /// Adds a group's committed offsets to `commits`. The group may change during a yield, so each
@@ -53,15 +59,25 @@ void read_group(const group::GroupMachine& machine, const std::string& id,
     const std::optional<group::OffsetValue>& committed = next->second.committed;
     if (!committed || committed->offset < 0 || !group::topic_lives(last.topic, *committed, image))
       continue;
-    const std::size_t bytes = bytes_per_commit + of_group.text().size() + last.topic.size();
-    if (commits.bytes + bytes > commit_bytes_max) {
-      ++commits.left_out;
-      continue;
-    }
+    commits.add(of_group, last, committed->offset);
+  }
+}
 
-    commits.bytes += bytes;
-    commits.all.push_back({of_group.with("topic", last.topic).with("partition", last.partition),
-                           committed->offset, commits.ends.try_emplace(last).first});
+/// Like read_group(), for the start offsets of a share group.
+void read_share_group(const group::GroupMachine& machine, const std::string& id,
+                      const metadata::ClusterImage& image, Commits& commits) {
+  const monitor::Labels of_group = monitor::Labels().with("sharegroup", id);
+  for (TopicIdPartition last;; maybe_yield()) {
+    const auto& entries = machine.share_states(id).entries();
+    const auto next = entries.upper_bound(last);
+    if (next == entries.end()) return;
+    last = next->first;
+
+    const group::ShareStateValue& state = next->second;
+    const metadata::TopicImage* topic = image.topic(last.topic_id);
+    if (topic != nullptr && state.start_offset != group::no_start_offset)
+      commits.add(of_group, {topic->name, last.partition}, state.start_offset,
+                  group::progress_offset(state));
   }
 }
 
@@ -76,62 +92,12 @@ void read_commits(Broker& broker, Commits& commits) {
     const auto& machine = (*shard)->machine<group::GroupMachine>();
     for (auto next = machine.groups().begin(); next != machine.groups().end();) {
       const std::string id = next->first;
+      const auto read = next->second.share ? read_share_group : read_group;
       maybe_yield();
-      read_group(machine, id, broker.image(), commits);
+      read(machine, id, broker.image(), commits);
       next = machine.groups().upper_bound(id);
     }
   }
-}
-
-client::ClientResult<> ask_leader(Broker& broker, metadata::BrokerId leader,
-                                  const protocol::ListOffsetsRequest& request, Time deadline,
-                                  PartitionEnds& ends) {
-  const std::shared_ptr<client::Connection> connection =
-      TRY(broker.peers().lane(leader, metrics_lane, deadline));
-  const protocol::ListOffsetsResponse response =
-      TRY(connection->call(request, {.deadline = deadline}));
-  for (const auto& topic : response.topics) {
-    for (const auto& partition : topic.partitions) {
-      const auto wanted = ends.find({topic.name, partition.partition_index});
-      if (wanted != ends.end() && partition.error_code == ErrorCode::none)
-        wanted->second = partition.offset;
-      maybe_yield();
-    }
-  }
-  return {};
-}
-
-/// Fills in each partition's high watermark, from the local replica or from the remote leader. The
-/// value stays empty if it cannot be obtained in time.
-void find_ends(Broker& broker, Env& env, PartitionEnds& ends) {
-  std::map<metadata::BrokerId, protocol::ListOffsetsRequest> requests;
-  for (auto& [name, end] : ends) {
-    maybe_yield();
-    const metadata::TopicImage* topic = broker.image().topic(name.topic);
-    const metadata::PartitionRecord* record =
-        topic == nullptr ? nullptr : broker.image().partition(topic->id, name.partition);
-    if (record == nullptr || record->leader == metadata::no_broker) continue;
-    if (record->leader == broker.node_id()) {
-      if (const auto replica = broker.replicas().partition(topic->id, name.partition))
-        end = (*replica)->high_watermark();
-      continue;
-    }
-
-    protocol::ListOffsetsRequest& request = requests[record->leader];
-    request.replica_id = metadata::no_broker;
-    if (request.topics.empty() || request.topics.back().name != name.topic)
-      request.topics.push_back({name.topic, {}});
-    request.topics.back().partitions.push_back(
-        {.partition_index = name.partition, .timestamp = latest_offset});
-  }
-
-  const Time deadline = after(env.clock.now(), leaders_timeout);
-  TaskGroup asking(env.tasks);
-  for (const auto& entry : requests)
-    asking.spawn("lag", [&] {
-      static_cast<void>(ask_leader(broker, entry.first, entry.second, deadline, ends));
-    });
-  asking.join();
 }
 
 }  // namespace
@@ -145,12 +111,20 @@ void write_group_metrics(monitor::MetricsPage& page, Broker& broker, Env& env) {
       page.gauge("kafka_consumergroup_current_offset", "The offset that a group has committed.");
   monitor::Metric& lag = page.gauge(
       "kafka_consumergroup_lag", "The high watermark minus the offset that a group has committed.");
+  monitor::Metric& starts =
+      page.gauge("faultline_sharegroup_start_offset",
+                 "The offset below which a share group has finished all records.");
+  monitor::Metric& share_lag =
+      page.gauge("faultline_sharegroup_lag",
+                 "The offsets below the high watermark that a share group has not finished.");
 
   for (; !commits.all.empty(); commits.all.pop_front()) {
     const Commits::Commit& commit = commits.all.front();
-    offsets.add(commit.offset, commit.labels);
+    const bool is_shared = commit.share_progress.has_value();
+    const std::int64_t done = commit.share_progress.value_or(commit.offset);
+    (is_shared ? starts : offsets).add(commit.offset, commit.labels);
     if (const std::optional<std::int64_t>& end = commit.end->second)
-      lag.add(std::max<std::int64_t>(*end - commit.offset, 0), commit.labels);
+      (is_shared ? share_lag : lag).add(std::max<std::int64_t>(*end - done, 0), commit.labels);
     maybe_yield();
   }
 

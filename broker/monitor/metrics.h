@@ -50,4 +50,8 @@ void write_partition_metrics(monitor::MetricsPage& page, Broker& broker);
 /// Requires: this node has the broker role.
 void write_group_metrics(monitor::MetricsPage& page, Broker& broker, Env& env);
 
+/// Writes the sessions, locks and deliveries of share groups (share_metrics.cc).
+/// Requires: this node has the broker role.
+void write_share_metrics(monitor::MetricsPage& page, Broker& broker);
+
 }  // namespace faultline

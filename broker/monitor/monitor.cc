@@ -123,6 +123,7 @@ void BrokerMonitor::write_metrics(monitor::MetricsPage& page, Broker& broker) {
   if (!cluster_.has_caught_up() || broker.quorum().is_left_out()) return;
   write_partition_metrics(page, broker);
   if (config_.has_broker_role()) write_group_metrics(page, broker, env_);
+  if (config_.has_broker_role()) write_share_metrics(page, broker);
 }
 
 }  // namespace faultline

@@ -19,6 +19,7 @@
 #include "broker/protocol/messages/allocate_producer_ids.h"
 #include "broker/protocol/messages/alter_partition.h"
 #include "broker/replica/cleaner.h"
+#include "broker/share/manager.h"
 #include "quorum/store/directory_owner.h"
 #include "runtime/companions.h"
 
@@ -399,6 +400,7 @@ Result<> Broker::open_replicas() {
 
   groups_ = std::make_unique<coordinator::GroupCoordinator>(coordinator_host(), config_);
   open_transactions();
+  open_shares();
   lifecycle_ =
       std::make_unique<Lifecycle>(env_, *channel_, identity(), reports(), heartbeat_times(config_));
   replicas_->on_applied([this](std::int64_t applied) { lifecycle_->carried_out(applied); });
@@ -419,6 +421,17 @@ void Broker::open_transactions() {
       [this] { return new_producer_id(); },
       [this](std::int32_t index) { return groups_->shards().of_partition(index); }};
   transactions_ = std::make_unique<coordinator::TransactionCoordinator>(std::move(host), config_);
+}
+
+void Broker::open_shares() {
+  const auto connect = [this](coordinator::Route route, Time deadline) {
+    return peers_->lane(route.broker, route.lane, deadline);
+  };
+  const auto create_topics = [this](const protocol::CreateTopicsRequest& request, Time deadline) {
+    return channel_->call(request, deadline);
+  };
+  shares_ = std::make_unique<share::Manager>(
+      share::Host{env_, in_force_, image(), *replicas_, *groups_, connect, create_topics});
 }
 
 Outcome<std::int64_t> Broker::new_producer_id() {

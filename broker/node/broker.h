@@ -46,6 +46,9 @@ struct CoordinatorHost;
 class GroupCoordinator;
 class TransactionCoordinator;
 }  // namespace coordinator
+namespace share {
+class Manager;
+}
 
 class Broker {
  public:
@@ -136,6 +139,7 @@ class Broker {
   Outcome<std::int64_t> new_producer_id();
   coordinator::GroupCoordinator& groups() { return *groups_; }
   coordinator::TransactionCoordinator& transactions() { return *transactions_; }
+  share::Manager& shares() { return *shares_; }
   Lifecycle& lifecycle() { return *lifecycle_; }
   const Lifecycle& lifecycle() const { return *lifecycle_; }
   const Uuid& directory_id() const { return directory_->directory_id(); }
@@ -155,6 +159,7 @@ class Broker {
   Result<> join_quorum();
   Result<> open_replicas();
   void open_transactions();
+  void open_shares();
   controller::ControllerConfig controller_config() const;
   coordinator::CoordinatorHost coordinator_host();
   BrokerIdentity identity();
@@ -203,6 +208,7 @@ class Broker {
   std::optional<std::vector<std::int64_t>> earlier_producers_;
   std::unique_ptr<coordinator::GroupCoordinator> groups_;
   std::unique_ptr<coordinator::TransactionCoordinator> transactions_;
+  std::unique_ptr<share::Manager> shares_;
   TaskGroup tasks_;
 };
 

@@ -2,6 +2,7 @@
 
 #include "broker/coordinator/group_coordinator.h"
 #include "broker/coordinator/transaction_coordinator.h"
+#include "broker/share/manager.h"
 
 namespace faultline {
 
@@ -22,6 +23,8 @@ std::map<std::string_view, std::vector<TopicPartition>> full_limits(Broker& brok
 
   if (broker.groups().is_full()) full.try_emplace(write_limits::groups);
   if (broker.transactions().is_full()) full.try_emplace(write_limits::transactional_ids);
+  if (broker.shares().commons().is_scarce()) full.try_emplace(write_limits::shares);
+  if (broker.shares().sessions().is_full()) full.try_emplace(write_limits::share_sessions);
   return full;
 }
 

@@ -23,7 +23,10 @@
   API(Envelope) API(DescribeCluster) API(DescribeProducers) API(BrokerRegistration) \
   API(BrokerHeartbeat) API(UnregisterBroker) API(DescribeTransactions) API(ListTransactions) \
   API(AllocateProducerIds) API(ConsumerGroupHeartbeat) API(ConsumerGroupDescribe) \
-  API(ListConfigResources) API(DescribeTopicPartitions) API(AddRaftVoter) API(RemoveRaftVoter)
+  API(ListConfigResources) API(DescribeTopicPartitions) API(ShareGroupHeartbeat) \
+  API(ShareGroupDescribe) API(ShareFetch) API(ShareAcknowledge) API(AddRaftVoter) \
+  API(RemoveRaftVoter) API(ReadShareGroupState) API(WriteShareGroupState) \
+  API(DescribeShareGroupOffsets) API(AlterShareGroupOffsets) API(DeleteShareGroupOffsets)
 // clang-format on
 
 #define FAULTLINE_TABLES(NAME)                \

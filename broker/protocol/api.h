@@ -84,8 +84,17 @@ enum class ApiKey : std::int16_t {
   consumer_group_describe = 69,
   list_config_resources = 74,
   describe_topic_partitions = 75,
+  share_group_heartbeat = 76,
+  share_group_describe = 77,
+  share_fetch = 78,
+  share_acknowledge = 79,
   add_raft_voter = 80,
   remove_raft_voter = 81,
+  read_share_group_state = 84,
+  write_share_group_state = 85,
+  describe_share_group_offsets = 90,
+  alter_share_group_offsets = 91,
+  delete_share_group_offsets = 92,
 };
 
 struct ApiInfo {
@@ -112,7 +121,7 @@ struct ApiInfo {
 
 /// The rows are sorted by key. Produce is advertised from version 0, because otherwise librdkafka
 /// disables gzip, snappy and lz4.
-inline constexpr std::array<ApiInfo, 66> apis{{
+inline constexpr std::array<ApiInfo, 75> apis{{
     {ApiKey::produce, "Produce", 3, 13, 9, 0},
     {ApiKey::fetch, "Fetch", 4, 18, 12, 4},
     {ApiKey::list_offsets, "ListOffsets", 1, 11, 6, 1},
@@ -177,8 +186,17 @@ inline constexpr std::array<ApiInfo, 66> apis{{
     {ApiKey::consumer_group_describe, "ConsumerGroupDescribe", 0, 1, 0, 0},
     {ApiKey::list_config_resources, "ListConfigResources", 1, 1, 0, 1},
     {ApiKey::describe_topic_partitions, "DescribeTopicPartitions", 0, 0, 0, 0},
+    {ApiKey::share_group_heartbeat, "ShareGroupHeartbeat", 1, 1, 0, 1},
+    {ApiKey::share_group_describe, "ShareGroupDescribe", 1, 1, 0, 1},
+    {ApiKey::share_fetch, "ShareFetch", 1, 2, 0, 1},
+    {ApiKey::share_acknowledge, "ShareAcknowledge", 1, 2, 0, 1},
     {ApiKey::add_raft_voter, "AddRaftVoter", 0, 0, 0, 0},
     {ApiKey::remove_raft_voter, "RemoveRaftVoter", 0, 0, 0, 0},
+    {ApiKey::read_share_group_state, "ReadShareGroupState", 0, 0, 0, 0},
+    {ApiKey::write_share_group_state, "WriteShareGroupState", 0, 1, 0, 0},
+    {ApiKey::describe_share_group_offsets, "DescribeShareGroupOffsets", 0, 1, 0, 0},
+    {ApiKey::alter_share_group_offsets, "AlterShareGroupOffsets", 0, 0, 0, 0},
+    {ApiKey::delete_share_group_offsets, "DeleteShareGroupOffsets", 0, 0, 0, 0},
 }};
 
 /// Returns the row for `key`, or nullptr.

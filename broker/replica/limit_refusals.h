@@ -24,9 +24,12 @@ inline constexpr std::string_view aborted_transactions = "aborted_transactions";
 inline constexpr std::string_view unwritten_bytes = "queued.max.request.bytes";
 inline constexpr std::string_view groups = "group.coordinator.max.bytes";
 inline constexpr std::string_view transactional_ids = "transaction.coordinator.max.bytes";
+inline constexpr std::string_view shares = "share.leader.max.bytes";
+inline constexpr std::string_view share_sessions = "group.share.max.share.sessions";
 
-inline constexpr std::array all{partition_producers, broker_producers, aborted_transactions,
-                                unwritten_bytes,     groups,           transactional_ids};
+inline constexpr std::array all{
+    partition_producers, broker_producers, aborted_transactions, unwritten_bytes, groups,
+    transactional_ids,   shares,           share_sessions};
 
 }  // namespace write_limits
 

@@ -13,6 +13,7 @@
 #include "broker/server/handlers/forward.h"
 #include "broker/server/handlers/groups/handlers.h"
 #include "broker/server/handlers/quotas/handlers.h"
+#include "broker/server/handlers/share/handlers.h"
 #include "broker/server/handlers/transactions/handlers.h"
 
 namespace faultline {
@@ -118,6 +119,19 @@ Result<FinishRequest> defer_fetch(BrokerCall deferred) {
   });
 }
 
+Result<FinishRequest> defer_share_fetch(BrokerCall deferred) {
+  return defer(std::move(deferred), [](const BrokerCall& call) -> Result<Reply> {
+    protocol::ShareFetchRequest request;
+    MemoryCharge memory = TRY(decode_call(call, request));
+    MemoryCharge records(call.context.caller.memory.records);
+    protocol::ShareFetchResponse response = handle(call.context, request, records);
+    Reply reply =
+        reply_to(call.context.caller, call.header, std::move(response), std::move(memory));
+    reply.records = std::move(records);
+    return reply;
+  });
+}
+
 Result<FinishRequest> append_produced(BrokerCall call) {
   protocol::ProduceRequest request;
   MemoryCharge memory = TRY(decode_call(call, request));
@@ -157,6 +171,9 @@ template <class Request, Rule<Request> rule>
 constexpr BrokerApi viewed{Request::api_key, defer_view<Request, rule>, Guard::rule};
 template <class Request, Rule<Request> rule>
 constexpr BrokerApi for_group{Request::api_key, defer_for_group<Request, rule>, Guard::rule};
+template <class Request>
+constexpr BrokerApi for_leaders{Request::api_key, defer_for_group<Request, rule::nothing<Request>>,
+                                Guard::nodes_only};
 template <class Request>
 constexpr BrokerApi turned_off{Request::api_key, defer_without_rule<Request>, Guard::handler};
 
@@ -227,8 +244,19 @@ constexpr std::array broker_rows{
     for_group<protocol::ConsumerGroupDescribeRequest, rule::describe_groups>,
     handled<protocol::ListConfigResourcesRequest, rule::cluster<Operation::describe_configs>>,
     handled<protocol::DescribeTopicPartitionsRequest, rule::describe_topics>,
+    for_group<protocol::ShareGroupHeartbeatRequest, rule::subscribe>,
+    for_group<protocol::ShareGroupDescribeRequest, rule::describe_groups>,
+    // These two need Read permission on the group and on each topic.
+    BrokerApi{ApiKey::share_fetch, defer_share_fetch, Guard::handler},
+    BrokerApi{ApiKey::share_acknowledge, defer_without_rule<protocol::ShareAcknowledgeRequest>,
+              Guard::handler},
     forwarded<protocol::AddRaftVoterRequest, rule::cluster<Operation::alter>>,
     forwarded<protocol::RemoveRaftVoterRequest, rule::cluster<Operation::alter>>,
+    for_leaders<protocol::ReadShareGroupStateRequest>,
+    for_leaders<protocol::WriteShareGroupStateRequest>,
+    for_group<protocol::DescribeShareGroupOffsetsRequest, rule::fetch_offsets>,
+    for_group<protocol::AlterShareGroupOffsetsRequest, rule::commit_offsets>,
+    for_group<protocol::DeleteShareGroupOffsetsRequest, rule::delete_offsets>,
 };
 constexpr std::span<const ServedApi<HandlerContext>> broker_apis{broker_rows};
 

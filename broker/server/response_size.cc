@@ -57,7 +57,12 @@ std::size_t description_bytes(const protocol::DescribeClientQuotasRequest&,
 std::size_t description_bytes(const protocol::DescribeConfigsRequest& request,
                               const ClusterImage& image) {
   // The two extra resources are this broker and the defaults for all brokers.
-  const std::size_t described = std::min(request.resources.size(), image.topics().size() + 2);
+  // Any name is described as a group, which has less than half as many settings as a topic.
+  const auto groups = static_cast<std::size_t>(
+      std::ranges::count(request.resources, static_cast<std::int8_t>(metadata::ConfigScope::group),
+                         &protocol::DescribeConfigsRequest::Resource::resource_type));
+  const std::size_t described =
+      std::min(request.resources.size(), image.topics().size() + 2 + groups / 2);
   return settings_bytes(described) *
          (request.include_documentation || request.include_synonyms ? 4 : 1);
 }

@@ -34,11 +34,11 @@ struct NewTopic {
 };
 
 /// The kinds of resource that have a configuration. The values are those of the wire protocol.
-enum class ResourceType : std::int8_t { topic = 2, broker = 4, broker_logger = 8 };
+enum class ResourceType : std::int8_t { topic = 2, broker = 4, broker_logger = 8, group = 32 };
 
 struct ConfigResource {
   ResourceType type = ResourceType::topic;
-  std::string name;  // A topic name, or a broker id in decimal digits.
+  std::string name;  // A topic name, a group id, or a broker id in decimal digits.
 
   auto operator<=>(const ConfigResource&) const = default;
 };

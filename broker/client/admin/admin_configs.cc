@@ -18,10 +18,12 @@ using protocol::ErrorCode;
 // set for the topic. DEFAULT_CONFIG means that the value was not set anywhere.
 constexpr std::int8_t topic_config_source = 1;
 constexpr std::int8_t default_config_source = 5;
+constexpr std::int8_t group_config_source = 8;
 
 /// Returns whether the value is a default for the resource. A broker's setting counts as a default
 /// for its topics.
 bool is_default(ResourceType type, std::int8_t source) {
+  if (type == ResourceType::group) return source != group_config_source;
   return type == ResourceType::topic ? source != topic_config_source
                                      : source == default_config_source;
 }
@@ -48,6 +50,8 @@ auto about(const Resources& resources, const ConfigResource& resource)
 template <class Request>
 ClientResult<ResponseTo<Request>> Admin::call_for(const ConfigResource& resource,
                                                   const Request& request, Time deadline) {
+  if (resource.type == ResourceType::group)
+    return cluster_.call_any(request, {.deadline = deadline});
   std::int32_t broker = -1;
   if (resource.type == ResourceType::topic || resource.name.empty())
     return cluster_.call_controller(request, {.deadline = deadline});

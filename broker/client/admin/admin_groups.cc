@@ -10,6 +10,8 @@
 #include "broker/protocol/messages/offset_commit.h"
 #include "broker/protocol/messages/offset_delete.h"
 #include "broker/protocol/messages/offset_fetch.h"
+#include "broker/protocol/messages/share_group.h"
+#include "broker/protocol/messages/share_group_offsets.h"
 
 namespace faultline::client {
 namespace {
@@ -78,6 +80,29 @@ ClientResult<GroupDescription> describe_classic_group(Coordinator& coordinator, 
   return group;
 }
 
+ClientResult<GroupDescription> describe_share_group(Coordinator& coordinator, Time deadline) {
+  const protocol::ShareGroupDescribeRequest request{.group_ids = {coordinator.key()}};
+  const auto response = TRY(coordinator.ask(request, {.deadline = deadline}, error_of_group));
+  const auto& said = response.groups.front();
+
+  const std::int32_t broker = TRY(coordinator.find(deadline));
+  GroupDescription group{
+      {"share", "share", said.group_state, broker}, said.assignor_name, said.group_epoch, {}};
+  for (const auto& member : said.members) {
+    group.members.push_back({member.member_id, std::nullopt, member.client_id, member.client_host,
+                             described_partitions(member.assignment), member.member_epoch,
+                             std::nullopt});
+  }
+  return group;
+}
+
+bool may_have_other_type(const ClientResult<GroupDescription>& described) {
+  if (described) return false;
+  const ClientError& error = described.error();
+  return error.code == ErrorCode::group_id_not_found ||
+         error.code == ErrorCode::unsupported_version || error.transport == Errc::unsupported;
+}
+
 }  // namespace
 
 ClientResult<std::map<std::string, GroupSummary>> GroupAdmin::list(Time deadline) {
@@ -96,13 +121,10 @@ ClientResult<std::map<std::string, GroupSummary>> GroupAdmin::list(Time deadline
 ClientResult<GroupDescription> GroupAdmin::describe(const std::string& group, Time deadline) {
   Coordinator coordinator(cluster_, CoordinatorKind::group, group);
   ClientResult<GroupDescription> described = describe_consumer_group(coordinator, deadline);
-  if (described) return described;
-
-  const ClientError error = described.error();
-  const bool may_be_classic = error.code == ErrorCode::group_id_not_found ||
-                              error.code == ErrorCode::unsupported_version ||
-                              error.transport == Errc::unsupported;
-  return may_be_classic ? describe_classic_group(coordinator, deadline) : described;
+  if (may_have_other_type(described)) described = describe_classic_group(coordinator, deadline);
+  if (!may_have_other_type(described)) return described;
+  const ClientResult<GroupDescription> shared = describe_share_group(coordinator, deadline);
+  return may_have_other_type(shared) ? described : shared;
 }
 
 ClientResult<> GroupAdmin::remove(const std::string& group, Time deadline) {
@@ -163,6 +185,58 @@ ClientResult<PartitionOutcomes> GroupAdmin::remove_offsets(const std::string& gr
     }
   }
   return outcomes;
+}
+
+ClientResult<std::map<TopicPartition, ShareOffset>> GroupAdmin::share_offsets(
+    const std::string& group, Time deadline) {
+  Coordinator coordinator(cluster_, CoordinatorKind::group, group);
+  const protocol::DescribeShareGroupOffsetsRequest request{.groups = {{.group_id = group}}};
+  const auto response = TRY(coordinator.ask(request, {.deadline = deadline}, error_of_group));
+
+  std::map<TopicPartition, ShareOffset> offsets;
+  for (const auto& topic : response.groups.front().topics) {
+    for (const auto& said : topic.partitions) {
+      offsets[{topic.topic_name, said.partition_index}] = {said.start_offset, said.lag,
+                                                           said.error_code};
+    }
+  }
+  return offsets;
+}
+
+ClientResult<> GroupAdmin::set_share_offsets(const std::string& group, const Offsets& offsets,
+                                             Time deadline) {
+  Coordinator coordinator(cluster_, CoordinatorKind::group, group);
+  protocol::AlterShareGroupOffsetsRequest request{.group_id = group};
+  for (const auto& [partition, offset] : offsets) {
+    if (request.topics.empty() || request.topics.back().topic_name != partition.topic)
+      request.topics.push_back({partition.topic, {}});
+    request.topics.back().partitions.push_back({partition.partition, offset});
+  }
+
+  const auto response = TRY(coordinator.ask(request, {.deadline = deadline}));
+  for (const auto& topic : response.responses) {
+    for (const auto& said : topic.partitions) {
+      if (said.error_code == ErrorCode::none) continue;
+      const TopicPartition partition{topic.topic_name, said.partition_index};
+      return ClientError(said.error_code, to_string(partition)).indefinite_if(true);
+    }
+  }
+  return {};
+}
+
+ClientResult<> GroupAdmin::remove_share_offsets(const std::string& group,
+                                                const std::vector<std::string>& topics,
+                                                Time deadline) {
+  Coordinator coordinator(cluster_, CoordinatorKind::group, group);
+  protocol::DeleteShareGroupOffsetsRequest request{.group_id = group};
+  for (const std::string& topic : topics) request.topics.push_back({topic});
+
+  const auto response = TRY(coordinator.ask(request, {.deadline = deadline}));
+  for (const auto& said : response.responses) {
+    if (said.error_code != ErrorCode::none)
+      return ClientError(said.error_code, said.topic_name).indefinite_if(true);
+  }
+  return {};
 }
 
 }  // namespace faultline::client

@@ -23,7 +23,9 @@
 #include "base/random.h"
 #include "base/result.h"
 #include "base/time.h"
+#include "base/topic_partition.h"
 #include "broker/metadata/image.h"
+#include "broker/protocol/messages/share_group_state.h"
 
 namespace faultline::coordinator {
 
@@ -62,6 +64,20 @@ struct StepCause {
     add,
     commit,
     abort,
+    // Requests about a share group.
+    share_heartbeat,  // A heartbeat that the group has accepted, also one that joins or leaves.
+    share_read,
+    share_write,
+    share_reset,  // Start offsets are set or deleted, or the group is deleted.
+  };
+
+  /// What an accepted read, write or reset has said about one share-partition.
+  struct ShareClaim {
+    TopicIdPartition partition;
+    std::int32_t leader_epoch = -1;
+    std::int32_t state_epoch = -1;
+    std::int64_t start_offset = -1;
+    std::vector<protocol::ShareStateBatch> ranges{};
   };
 
   Kind kind = other;
@@ -69,6 +85,7 @@ struct StepCause {
   std::string member_id{};
   std::int32_t epoch = -1;  // The generation, the member epoch or the producer epoch.
   std::int64_t producer_id = -1;
+  std::vector<ShareClaim> share_claims{};
 };
 
 /// The inputs and outputs of one decision of a state machine.

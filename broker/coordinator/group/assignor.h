@@ -1,5 +1,5 @@
-// The assignors that the broker runs for consumer groups (KIP-848). An assignor decides which
-// member should get which partition.
+// The assignors that the broker runs for consumer groups (KIP-848) and share groups (KIP-932). An
+// assignor decides which member should get which partition.
 //
 // The assignors identify topics, subscriptions and members by numbers. Members with the same topics
 // share one subscription. The work therefore grows with the number of partitions and the sizes of
@@ -8,6 +8,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <string_view>
 #include <vector>
 
 namespace faultline::group {
@@ -42,5 +43,13 @@ std::vector<Share> assign_uniform(const AssignmentProblem& problem);
 /// Divides each topic into consecutive ranges, one for each subscriber, in the order of the
 /// members. The first ranges are the longer ones.
 std::vector<Share> assign_range(const AssignmentProblem& problem);
+
+inline constexpr std::string_view share_assignor_name = "simple";
+
+/// Gives each member a partition, and each partition to several members if there are too few. A
+/// member keeps its previous partitions as far as the balance allows. The shares are sorted.
+std::vector<Share> assign_shared(const AssignmentProblem& problem);
+/// Returns the total size of the shares of assign_shared(), without computing them.
+std::size_t shared_slot_count(const AssignmentProblem& problem);
 
 }  // namespace faultline::group

@@ -253,17 +253,16 @@ std::string_view ConsumerGroup::state_name() const {
   return "Stable";
 }
 
+protocol::ConsumerGroupDescribeResponse::Assignment described_assignment(
+    const metadata::ClusterImage& image, const Partitions& partitions) {
+  auto topics = by_topic<protocol::ConsumerGroupDescribeResponse::TopicPartitions>(partitions);
+  std::erase_if(topics, [&](const auto& topic) { return image.topic(topic.topic_id) == nullptr; });
+  for (auto& topic : topics) topic.topic_name = image.topic(topic.topic_id)->name;
+  return {std::move(topics)};
+}
+
 void ConsumerGroup::describe(const BrokerConfig& config, const metadata::ClusterImage& image,
                              protocol::ConsumerGroupDescribeResponse::Group& description) const {
-  using Response = protocol::ConsumerGroupDescribeResponse;
-  const auto named = [&](const Partitions& partitions) {
-    auto topics = by_topic<Response::TopicPartitions>(partitions);
-    std::erase_if(topics,
-                  [&](const auto& topic) { return image.topic(topic.topic_id) == nullptr; });
-    for (auto& topic : topics) topic.topic_name = image.topic(topic.topic_id)->name;
-    return Response::Assignment{std::move(topics)};
-  };
-
   description.group_state = state_name();
   description.group_epoch = group_.epoch;
   description.assignment_epoch = target_epoch_;
@@ -273,8 +272,10 @@ void ConsumerGroup::describe(const BrokerConfig& config, const metadata::Cluster
     const auto& [topics, pattern] = member.subscription->first;
     description.members.push_back(
         {id, member.instance_id, profile.rack_id, member.holding.epoch, profile.client_id,
-         profile.client_host, topics, pattern, named(partitions_in(member.holding.assigned)),
-         named(member.target), static_cast<std::int8_t>(profile.classic ? 0 : 1)});
+         profile.client_host, topics, pattern,
+         described_assignment(image, partitions_in(member.holding.assigned)),
+         described_assignment(image, member.target),
+         static_cast<std::int8_t>(profile.classic ? 0 : 1)});
   }
 }
 

@@ -36,6 +36,10 @@ inline constexpr std::int32_t away_epoch = -2;
 Outcome<> check_heartbeat(const protocol::ConsumerGroupHeartbeatRequest& request,
                           const Client& client, const BrokerConfig& config);
 
+/// Returns the partitions with the names of their topics. It omits topics that no longer exist.
+protocol::ConsumerGroupDescribeResponse::Assignment described_assignment(
+    const metadata::ClusterImage& image, const Partitions& partitions);
+
 /// The properties that a member reports about itself, apart from its subscription.
 struct Profile {
   std::optional<std::string> rack_id;

@@ -6,11 +6,18 @@
 namespace faultline::group {
 
 std::string_view Group::state_name() const {
+  if (share) return share->state_name();
   if (consumer) return consumer->state_name();
   return classic ? classic->state_name() : "Empty";
 }
 
+std::string_view Group::type_name() const {
+  if (share) return "share";
+  return consumer ? "consumer" : "classic";
+}
+
 std::string_view Group::protocol_type() const {
+  if (share) return "share";
   if (classic) return classic->protocol_type();
   return consumer ? protocol::consumer_protocol_type : "";
 }
@@ -22,7 +29,7 @@ std::optional<std::set<std::string>> Group::subscribed_topics() const {
 
 std::size_t Group::bytes() const {
   return 384 + offsets.bytes() + promised.bytes() + (classic ? classic->bytes() : 0) +
-         (consumer ? consumer->bytes() : 0);
+         (consumer ? consumer->bytes() : 0) + (share ? share->bytes() : 0);
 }
 
 Outcome<> Group::make_consumer(GroupContext& context) {
@@ -50,6 +57,7 @@ void Group::tick(GroupContext& context) {
   promised.tick(context);
   if (classic) classic->tick(context);
   if (consumer) consumer->tick(context);
+  if (share) share->tick(context);
   // A tick visits all members. A large group therefore ticks less often, which makes its timers
   // less exact but limits the CPU time.
   constexpr Duration rest_per_byte = 4ns;
@@ -73,6 +81,7 @@ bool topic_lives(const std::string& name, const OffsetValue& value,
 // The offsets of a topic that is merely unknown are not served, but stay until they expire. They
 // are valid again if an operator brings back metadata that have the topic.
 void Group::delete_offsets_of_deleted_topics(GroupContext& context, bool reports_unknown) {
+  if (share) share->states().erase_deleted_topics(context);
   std::int64_t unknown = 0;
   std::string example;
   for (auto at = offsets.entries().begin(); at != offsets.entries().end();) {
@@ -88,6 +97,7 @@ void Group::delete_offsets_of_deleted_topics(GroupContext& context, bool reports
 }
 
 void Group::expire(GroupContext& context) {
+  if (share) return;
   if (classic && has_members() && classic->state() != ClassicGroup::State::stable) return;
 
   const std::int64_t now_ms = context.step.expiry_ms();
@@ -118,6 +128,7 @@ void Group::delete_all(GroupContext& context) {
   while (!offsets.entries().empty()) delete_offset(context, offsets.entries().begin()->first);
   if (classic) std::exchange(classic, nullptr)->dissolve(context);
   if (consumer) std::exchange(consumer, nullptr)->dissolve(context);
+  if (share) std::exchange(share, nullptr)->dissolve(context);
   promised = {};
   had_offsets = false;
 }

@@ -11,6 +11,7 @@
 #include "broker/coordinator/group/classic_group.h"
 #include "broker/coordinator/group/consumer_group.h"
 #include "broker/coordinator/group/offsets.h"
+#include "broker/coordinator/group/share_group.h"
 
 namespace faultline::group {
 
@@ -18,9 +19,10 @@ struct Group {
   explicit Group(const std::string& id) : offsets(id.size()) {}
 
   Offsets offsets;
-  /// At most one of `classic` and `consumer` is set. A group with neither only stores offsets.
+  /// At most one of these three is set. A group with none only stores offsets.
   std::unique_ptr<ClassicGroup> classic;
   std::unique_ptr<ConsumerGroup> consumer;
+  std::unique_ptr<ShareGroup> share;
   PromisedIds promised;
   /// This flag keeps the group visible after its offsets were deleted, until the next expiry check.
   bool had_offsets = false;
@@ -30,15 +32,17 @@ struct Group {
   Time wakes = no_deadline;
   std::size_t charged_bytes = 0;
 
+  /// Whether the group has members of the classic or the consumer protocol.
   bool has_members() const {
     return classic ? !classic->members().empty() : consumer && !consumer->empty();
   }
   /// Whether the group has no state, so that it can be removed from memory.
   bool is_blank() const {
-    return !classic && !consumer && !had_offsets && promised.empty() && offsets.entries().empty() &&
-           !offsets.in_transaction();
+    return !classic && !consumer && !share && !had_offsets && promised.empty() &&
+           offsets.entries().empty() && !offsets.in_transaction();
   }
   std::string_view state_name() const;
+  std::string_view type_name() const;
   std::string_view protocol_type() const;
   /// Returns nullopt if the subscriptions are unknown.
   std::optional<std::set<std::string>> subscribed_topics() const;
@@ -55,6 +59,7 @@ struct Group {
   /// deleted.
   void delete_offsets_of_deleted_topics(GroupContext& context, bool reports_unknown);
   /// Deletes offsets that are past their retention (KIP-211), and the group if nothing is left.
+  /// A share group never expires, as in Kafka.
   void expire(GroupContext& context);
   /// Requires: the group has no members.
   void delete_all(GroupContext& context);

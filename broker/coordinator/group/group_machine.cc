@@ -52,6 +52,11 @@ Result<> GroupMachine::replay(const coordinator::LoggedRecord& logged) {
   auto [key, value] = TRY(decode(logged));
   if (key.type != RecordType::offset) {
     replayed_.erase(key);
+    // Leftovers of an earlier group of this id (see restore()) must not displace delivery state.
+    if (value && key.type == RecordType::share_epoch) {
+      replayed_.erase(Key{key.group, RecordType::classic_group});
+      replayed_.erase(Key{key.group, RecordType::group_epoch});
+    }
     if (value) replayed_.emplace(std::move(key), std::move(*value));
     return {};
   }
@@ -92,11 +97,19 @@ void GroupMachine::loaded(Step& step) {
 // deleted group or member. A replica can have such records if it was offline for longer than the
 // tombstone retention.
 void GroupMachine::restore(Group& group, GroupContext& context) {
+  const bool has_share_epoch = replayed_.contains({context.group_id, RecordType::share_epoch});
   while (!replayed_.empty() && replayed_.begin()->first.group == context.group_id) {
     const auto record = replayed_.extract(replayed_.begin());
     const Key& key = record.key();
     if (auto* classic = std::get_if<ClassicValue>(&record.mapped())) {
       group.classic = std::make_unique<ClassicGroup>(context, std::move(*classic));
+      continue;
+    }
+    if (is_of_share_group(key.type)) {
+      if (has_share_epoch && !group.share && !group.classic && !group.consumer)
+        group.share = std::make_unique<ShareGroup>();
+      if (!group.share || !group.share->restore(context, key, std::move(record.mapped())))
+        context.step.write(encode({key, std::nullopt}));
       continue;
     }
     if (key.type == RecordType::group_epoch && !group.classic)
@@ -162,6 +175,9 @@ std::vector<std::string> GroupMachine::durable_state() const {
   for (const auto& [id, group] : groups_) {
     if (const auto value = group.classic ? group.classic->durable() : std::nullopt)
       lines.push_back(to_string(Record{{id, RecordType::classic_group}, *value}));
+    if (group.share) {
+      for (const Record& record : group.share->records(id)) lines.push_back(to_string(record));
+    }
     if (group.consumer) {
       for (const Record& record : group.consumer->records(id)) lines.push_back(to_string(record));
     }

@@ -24,6 +24,7 @@
 #include "broker/protocol/messages/offset_commit.h"
 #include "broker/protocol/messages/offset_delete.h"
 #include "broker/protocol/messages/offset_fetch.h"
+#include "broker/protocol/messages/share_group_offsets.h"
 #include "broker/protocol/messages/txn_offset_commit.h"
 
 namespace faultline::group {
@@ -76,6 +77,30 @@ class GroupMachine final : public coordinator::StateMachine {
                                              bool require_stable) const;
   protocol::OffsetDeleteResponse delete_offsets(Step& step,
                                                 const protocol::OffsetDeleteRequest& request);
+
+  // Share groups (group_machine_share.cc).
+  /// Requires: check_heartbeat() has passed.
+  /// Errors: GROUP_ID_NOT_FOUND; as ShareGroup::heartbeat().
+  Outcome<protocol::ShareGroupHeartbeatResponse> share_heartbeat(
+      Step& step, const protocol::ShareGroupHeartbeatRequest& request, const Client& client);
+  /// The results have the order of the request. Their errors are GROUP_ID_NOT_FOUND, those of
+  /// ShareStates, and COORDINATOR_LOAD_IN_PROGRESS if the request is about too much state.
+  protocol::ReadShareGroupStateResponse share_state(
+      Step& step, const protocol::ReadShareGroupStateRequest& request);
+  protocol::WriteShareGroupStateResponse share_state(
+      Step& step, const protocol::WriteShareGroupStateRequest& request);
+  /// Errors: GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP, GROUP_MAX_SIZE_REACHED.
+  Outcome<protocol::AlterShareGroupOffsetsResponse> change(
+      Step& step, const protocol::AlterShareGroupOffsetsRequest& request);
+  Outcome<protocol::DeleteShareGroupOffsetsResponse> change(
+      Step& step, const protocol::DeleteShareGroupOffsetsRequest& request);
+  protocol::ShareGroupDescribeResponse::Group describe_share(const Step& step,
+                                                             const std::string& group_id) const;
+  /// The caller must add the high watermark to the lag of each partition that has a start offset.
+  protocol::DescribeShareGroupOffsetsResponse::Group describe_starts(
+      const Step& step, const protocol::DescribeShareGroupOffsetsRequest::Group& request) const;
+  /// The result is empty if there is no such share group.
+  const ShareStates& share_states(const std::string& group_id) const;
 
   // These functions handle admin requests (see group_machine_admin.cc).
   protocol::DescribeGroupsResponse::Group describe_classic(const std::string& group_id,
@@ -137,9 +162,16 @@ class GroupMachine final : public coordinator::StateMachine {
   Outcome<> check_committer(Group& group, GroupContext& context, const Commit& commit) const;
   Outcome<> store(Group& group, GroupContext& context, Commit& commit);
 
+  using ShareAction = std::function<Outcome<>(ShareGroup&, GroupContext&)>;
+  Outcome<> with_share_group(Step& step, const std::string& group_id, bool creates,
+                             const ShareAction& action);
+  template <class Response, class Request>
+  Response serve_states(Step& step, const Request& request, coordinator::StepCause::Kind kind);
+
   // These members never change.
   const BrokerConfig& config_;
   GroupMemory& memory_;
+  const ShareStates no_states_{};
   // These members are stored on disk.
   Groups groups_;
   /// All replayed records except offsets. They are kept until loaded() is called.

@@ -39,7 +39,7 @@ protocol::DescribeGroupsResponse::Group GroupMachine::describe_classic(
   protocol::DescribeGroupsResponse::Group description;
   description.group_id = group_id;
   const Group* group = find(group_id);
-  if (group != nullptr && !group->consumer) {
+  if (group != nullptr && !group->consumer && !group->share) {
     description.group_state = group->state_name();
     description.protocol_type = group->protocol_type();
     if (group->classic) group->classic->describe(description);
@@ -77,7 +77,7 @@ void GroupMachine::list(const protocol::ListGroupsRequest& request,
   NameFilter types(request.types_filter);
   for (const auto& [id, group] : groups_) {
     const std::string_view state = group.state_name();
-    const char* type = group.consumer ? "consumer" : "classic";
+    const std::string type(group.type_name());
     if (states.passes(state) && types.passes(type))
       listed.push_back({id, std::string(group.protocol_type()), std::string(state), type});
   }
@@ -86,7 +86,9 @@ void GroupMachine::list(const protocol::ListGroupsRequest& request,
 ErrorCode GroupMachine::delete_group(Step& step, const std::string& group_id) {
   return code_of(with_group(step, group_id, [](Group& group, GroupContext& context) -> Outcome<> {
     if (group.is_blank()) return ApiError(ErrorCode::group_id_not_found);
-    if (group.has_members()) return ApiError(ErrorCode::non_empty_group);
+    if (group.has_members() || (group.share && !group.share->members().empty()))
+      return ApiError(ErrorCode::non_empty_group);
+    if (group.share) context.step.caused_by(coordinator::StepCause::share_reset, context.group_id);
     group.delete_all(context);
     return {};
   }));
@@ -95,6 +97,7 @@ ErrorCode GroupMachine::delete_group(Step& step, const std::string& group_id) {
 std::size_t GroupMachine::description_bytes(const std::string& group_id) const {
   const Group* group = find(group_id);
   if (group == nullptr) return 0;
+  if (group->share) return group->share->description_bytes();
   if (group->consumer) return group->consumer->bytes() + group->consumer->repeated_bytes();
   return group->classic ? group->classic->bytes() : 0;
 }

@@ -10,6 +10,7 @@ void GroupMachine::join(Step& step, const protocol::JoinGroupRequest& request, c
   const Outcome<> taken =
       with_group(step, request.group_id, [&](Group& group, GroupContext& context) -> Outcome<> {
         const Join join = TRY(check_join(request, client, request_id, config_));
+        if (group.share) return ApiError(ErrorCode::inconsistent_group_protocol);
         if (!group.has_members() && !request.member_id.empty() && !group.promised.expects(join))
           return ApiError(ErrorCode::unknown_member_id);
         if (group.consumer && group.has_members()) return group.consumer->join(context, join);
@@ -75,7 +76,7 @@ Outcome<protocol::ConsumerGroupHeartbeatResponse> GroupMachine::heartbeat(
   const Outcome<> taken =
       with_group(step, request.group_id, [&](Group& group, GroupContext& context) -> Outcome<> {
         if (!group.consumer) {
-          if (request.member_epoch != joining_epoch)
+          if (request.member_epoch != joining_epoch || group.share)
             return ApiError(ErrorCode::group_id_not_found, "there is no consumer group of this id");
           // A conversion for a member that is then refused would be undone at once, and would make
           // all other members rebalance.

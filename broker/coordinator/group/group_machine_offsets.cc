@@ -90,6 +90,7 @@ Outcome<> GroupMachine::check_committer(Group& group, GroupContext& context,
 }
 
 Outcome<> GroupMachine::store(Group& group, GroupContext& context, Commit& commit) {
+  if (group.share) return ApiError(ErrorCode::group_id_not_found);
   TRY(check_committer(group, context, commit));
 
   // Each record repeats the group id and the topic name, which the request contains only once.
@@ -237,7 +238,7 @@ protocol::OffsetDeleteResponse GroupMachine::delete_offsets(
   protocol::OffsetDeleteResponse response;
   response.error_code = code_of(
       with_group(step, request.group_id, [&](Group& group, GroupContext& context) -> Outcome<> {
-        if (group.is_blank()) return ApiError(ErrorCode::group_id_not_found);
+        if (group.is_blank() || group.share) return ApiError(ErrorCode::group_id_not_found);
         if (group.has_members() && group.protocol_type() != protocol::consumer_protocol_type)
           return ApiError(ErrorCode::non_empty_group);
 

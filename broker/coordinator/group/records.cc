@@ -16,7 +16,12 @@ constexpr codec::Version plain_version = 3;
 
 bool has_name(RecordType type) {
   return type != RecordType::classic_group && type != RecordType::group_epoch &&
-         type != RecordType::target_epoch;
+         type != RecordType::target_epoch && type != RecordType::share_epoch &&
+         type != RecordType::share_target_epoch;
+}
+
+bool has_partition(RecordType type) {
+  return type == RecordType::offset || type == RecordType::share_state;
 }
 
 bool predates_flexible(RecordType type) {
@@ -37,10 +42,16 @@ Result<Value> blank_value(RecordType type) {
     case RecordType::classic_group: return Value(ClassicValue());
     case RecordType::group_epoch: return Value(GroupEpochValue());
     case RecordType::member: return Value(MemberValue());
+    case RecordType::share_target_epoch:
     case RecordType::target_epoch: return Value(TargetEpochValue());
+    case RecordType::share_target:
     case RecordType::target: return Value(TargetValue());
     case RecordType::current: return Value(CurrentValue());
     case RecordType::pattern: return Value(PatternValue());
+    case RecordType::share_member: return Value(ShareMemberValue());
+    case RecordType::share_epoch: return Value(ShareEpochValue());
+    case RecordType::share_current: return Value(ShareCurrentValue());
+    case RecordType::share_state: return Value(ShareStateValue());
   }
   return Error(Errc::unsupported, fmt::format("a record of type {}", static_cast<int>(type)));
 }
@@ -50,7 +61,7 @@ Blob encode_key(const Key& key) {
   codec::write(encoder, key.type, key_format);
   codec::write(encoder, key.group, key_format);
   if (has_name(key.type)) codec::write(encoder, key.name, key_format);
-  if (key.type == RecordType::offset) encoder.integer(key.partition);
+  if (has_partition(key.type)) encoder.integer(key.partition);
   return std::move(encoder).finish_blob();
 }
 
@@ -93,7 +104,7 @@ Result<Record> decode(const coordinator::LoggedRecord& logged) {
   Value value = TRY(blank_value(key.type));
   if (!codec::read(reader, key.group, key_format)) return reader.error();
   if (has_name(key.type) && !codec::read(reader, key.name, key_format)) return reader.error();
-  if (key.type == RecordType::offset && !reader.integer(key.partition)) return reader.error();
+  if (has_partition(key.type) && !reader.integer(key.partition)) return reader.error();
   if (!logged.value) return Record{std::move(key), std::nullopt};
 
   TRY(decode_value(*logged.value, key.type, value));

@@ -12,6 +12,7 @@
 
 #include "base/uuid.h"
 #include "broker/coordinator/common/state_machine.h"
+#include "broker/coordinator/group/share_records.h"
 #include "codec/schema.h"
 
 namespace faultline::group {
@@ -27,13 +28,23 @@ enum class RecordType : std::int16_t {
   target_epoch = 6,
   target = 7,
   current = 8,
+  share_member = 10,
+  share_epoch = 11,
+  share_target_epoch = 12,
+  share_target = 13,
+  share_current = 14,
   pattern = 16,
+  share_state = 10'000,  // Kafka has no such type. Its tools skip the types that they do not know.
 };
+
+constexpr bool is_of_share_group(RecordType type) {
+  return type >= RecordType::share_member && type != RecordType::pattern;
+}
 
 struct Key {
   std::string group;
   RecordType type = RecordType::offset;
-  std::string name = {};  // A topic name, a member id or a regular expression.
+  std::string name = {};  // A topic name or id, a member id or a regular expression.
   std::int32_t partition = 0;
 
   auto operator<=>(const Key&) const = default;
@@ -242,6 +253,23 @@ struct CurrentValue {
   }
 };
 
+struct ShareCurrentValue {
+  std::int32_t epoch = 0;
+  std::int32_t previous_epoch = 0;
+  MemberState state = MemberState::stable;
+  std::vector<TopicShare> assigned;
+
+  bool operator==(const ShareCurrentValue&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    using codec::field;
+    return codec::field_list(field("epoch", &Self::epoch),
+                             field("previous_epoch", &Self::previous_epoch),
+                             field("state", &Self::state), field("assigned", &Self::assigned));
+  }
+};
+
 /// The topics that a regular expression matches.
 struct PatternValue {
   std::vector<std::string> topics;
@@ -260,7 +288,8 @@ struct PatternValue {
 };
 
 using Value = std::variant<OffsetValue, ClassicValue, GroupEpochValue, MemberValue,
-                           TargetEpochValue, TargetValue, CurrentValue, PatternValue>;
+                           TargetEpochValue, TargetValue, CurrentValue, PatternValue,
+                           ShareEpochValue, ShareMemberValue, ShareCurrentValue, ShareStateValue>;
 
 struct Record {
   Key key;

@@ -1,4 +1,5 @@
 // The access rules for the group and offset APIs.
+#include <map>
 #include <set>
 
 #include "broker/security/access/rules.h"
@@ -34,17 +35,75 @@ Response screen_descriptions(const Screening<Request>& screening, std::vector<st
   return response;
 }
 
-Outcome<> require_assigned_topics(const Access& access,
-                                  const ConsumerGroupDescribeResponse::Group& group) {
-  for (const auto& member : group.members) {
-    for (const auto* assignment : {&member.assignment, &member.target_assignment}) {
-      for (const auto& topic : assignment->topic_partitions) {
-        access.pause();
-        TRY(access.require(Operation::describe, ResourceType::topic, topic.topic_name));
-      }
-    }
+template <class Request>
+Outcome<> require_subscription(const Access& access, const Request& request) {
+  TRY(access.require(Operation::read, ResourceType::group, request.group_id));
+  if (!request.subscribed_topic_names) return {};
+  for (const std::string& name : *request.subscribed_topic_names) {
+    access.pause();
+    TRY(access.require(Operation::describe, ResourceType::topic, name));
   }
   return {};
+}
+
+Outcome<> require_assignment(const Access& access,
+                             const ConsumerGroupDescribeResponse::Assignment& assignment) {
+  for (const auto& topic : assignment.topic_partitions) {
+    access.pause();
+    TRY(access.require(Operation::describe, ResourceType::topic, topic.topic_name));
+  }
+  return {};
+}
+
+template <class Group>
+Outcome<> require_assigned_topics(const Access& access, const Group& group) {
+  for (const auto& member : group.members) {
+    TRY(require_assignment(access, member.assignment));
+    if constexpr (requires { member.target_assignment; })
+      TRY(require_assignment(access, member.target_assignment));
+  }
+  return {};
+}
+
+/// Like screen_descriptions(), and also hides each group that has a hidden topic assigned.
+template <class Request, class Response = client::ResponseTo<Request>>
+Response screen_assignments(const Screening<Request>& screening) {
+  Response response = screen_descriptions(screening, screening.request.group_ids);
+  for (auto& group : response.groups) {
+    const Outcome<> allowed = require_assigned_topics(screening.access, group);
+    if (allowed) continue;
+    typename Response::Group hidden;
+    hidden.group_id = group.group_id;
+    hidden.error_code = allowed.error().code;
+    hidden.error_message = "the group reads a topic that the client may not describe";
+    group = std::move(hidden);
+  }
+  return response;
+}
+
+/// Checks a request that changes the start offsets of a share group.
+template <class Request, class Response = client::ResponseTo<Request>>
+Response screen_start_offsets(const Screening<Request>& screening, Operation on_group) {
+  const Access& access = screening.access;
+  const Outcome<> allowed =
+      access.require(on_group, ResourceType::group, screening.request.group_id);
+  if (!allowed) return refused(screening.request, allowed.error());
+  const auto denied = take_denied(access, screening.request.topics, [&](const auto& topic) {
+    return access.require(Operation::read, ResourceType::topic, topic.topic_name);
+  });
+
+  Response response = screening.serve_rest(screening.request.topics, denied);
+  for (const auto& one : denied) {
+    auto& result = response.responses.emplace_back();
+    result.topic_name = one.element.topic_name;
+    if constexpr (requires { result.partitions; }) {
+      for (const auto& partition : one.element.partitions)
+        result.partitions.push_back({partition.partition_index, one.why.code});
+    } else {
+      result.error_code = one.why.code;
+    }
+  }
+  return response;
 }
 
 /// Checks a request that changes the offsets of topics. `whole` is the result of the request-level
@@ -120,6 +179,8 @@ FindCoordinatorResponse describe_keys(const Screening<FindCoordinatorRequest>& s
   const ResourceType type =
       request.key_type == 1 ? ResourceType::transactional_id : ResourceType::group;
   const auto check = [&](const std::string& key) {
+    if (request.key_type == 2)
+      return screening.access.require_on_cluster(Operation::cluster_action);
     return screening.access.require(Operation::describe, type, key);
   };
 
@@ -141,16 +202,11 @@ FindCoordinatorResponse describe_keys(const Screening<FindCoordinatorRequest>& s
 
 ConsumerGroupHeartbeatResponse subscribe(
     const Screening<ConsumerGroupHeartbeatRequest>& screening) {
-  const auto check = [&access = screening.access, &request = screening.request]() -> Outcome<> {
-    TRY(access.require(Operation::read, ResourceType::group, request.group_id));
-    if (!request.subscribed_topic_names) return {};
-    for (const std::string& name : *request.subscribed_topic_names) {
-      access.pause();
-      TRY(access.require(Operation::describe, ResourceType::topic, name));
-    }
-    return {};
-  };
-  return serve_if(check(), screening);
+  return serve_if(require_subscription(screening.access, screening.request), screening);
+}
+
+ShareGroupHeartbeatResponse subscribe(const Screening<ShareGroupHeartbeatRequest>& screening) {
+  return serve_if(require_subscription(screening.access, screening.request), screening);
 }
 
 DescribeGroupsResponse describe_groups(const Screening<DescribeGroupsRequest>& screening) {
@@ -159,18 +215,11 @@ DescribeGroupsResponse describe_groups(const Screening<DescribeGroupsRequest>& s
 
 ConsumerGroupDescribeResponse describe_groups(
     const Screening<ConsumerGroupDescribeRequest>& screening) {
-  ConsumerGroupDescribeResponse response =
-      screen_descriptions(screening, screening.request.group_ids);
-  for (ConsumerGroupDescribeResponse::Group& group : response.groups) {
-    const Outcome<> allowed = require_assigned_topics(screening.access, group);
-    if (allowed) continue;
-    ConsumerGroupDescribeResponse::Group hidden;
-    hidden.group_id = group.group_id;
-    hidden.error_code = allowed.error().code;
-    hidden.error_message = "the group reads a topic that the client may not describe";
-    group = std::move(hidden);
-  }
-  return response;
+  return screen_assignments(screening);
+}
+
+ShareGroupDescribeResponse describe_groups(const Screening<ShareGroupDescribeRequest>& screening) {
+  return screen_assignments(screening);
 }
 
 ListGroupsResponse list_groups(const Screening<ListGroupsRequest>& screening) {
@@ -226,6 +275,49 @@ OffsetFetchResponse fetch_offsets(const Screening<OffsetFetchRequest>& screening
   OffsetFetchResponse response = screening.serve_rest(groups, denied);
   for (auto& group : response.groups)
     hide_offsets(access, group.topics, with_all_topics.contains(group.group_id));
+  for (const auto& [group, why] : denied) response.groups.push_back({group.group_id, {}, why.code});
+  return response;
+}
+
+AlterShareGroupOffsetsResponse commit_offsets(
+    const Screening<AlterShareGroupOffsetsRequest>& screening) {
+  return screen_start_offsets(screening, Operation::read);
+}
+
+DeleteShareGroupOffsetsResponse delete_offsets(
+    const Screening<DeleteShareGroupOffsetsRequest>& screening) {
+  return screen_start_offsets(screening, Operation::remove);
+}
+
+DescribeShareGroupOffsetsResponse fetch_offsets(
+    const Screening<DescribeShareGroupOffsetsRequest>& screening) {
+  using Topic = DescribeShareGroupOffsetsResponse::Group::Topic;
+  const Access& access = screening.access;
+  auto& groups = screening.request.groups;
+  const auto denied = take_denied(access, groups, [&](const auto& group) {
+    return access.require(Operation::describe, ResourceType::group, group.group_id);
+  });
+  const auto may_describe = [&](const auto& topic) {
+    return access.require(Operation::describe, ResourceType::topic, topic.topic_name);
+  };
+  std::map<std::string_view, std::vector<Topic>> refusals;
+  for (auto& group : groups) {
+    if (!group.topics) continue;
+    std::vector<Topic>& topics = refusals[group.group_id];
+    for (const auto& [topic, why] : take_denied(access, *group.topics, may_describe)) {
+      topics.push_back({topic.topic_name});
+      for (const std::int32_t index : topic.partitions)
+        topics.back().partitions.push_back(
+            {.partition_index = index, .start_offset = -1, .error_code = why.code});
+    }
+  }
+
+  DescribeShareGroupOffsetsResponse response = screening.serve_rest(groups, denied);
+  for (auto& group : response.groups) {
+    hide(access, group.topics, ResourceType::topic, &Topic::topic_name);
+    if (const auto own = refusals.find(group.group_id); own != refusals.end())
+      group.topics.insert(group.topics.end(), own->second.begin(), own->second.end());
+  }
   for (const auto& [group, why] : denied) response.groups.push_back({group.group_id, {}, why.code});
   return response;
 }

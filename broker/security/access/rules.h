@@ -88,19 +88,23 @@ protocol::IncrementalAlterConfigsResponse alter_configs(
 
 // group_rules.cc
 
-/// Needs Describe on each group or transactional id.
+/// Needs Describe on each group or transactional id. A share-partition needs ClusterAction.
 protocol::FindCoordinatorResponse describe_keys(
     const Screening<protocol::FindCoordinatorRequest>& screening);
 /// Needs Read on the group, and Describe on all topics that the member lists. For a subscription by
 /// pattern, the coordinator omits the topics that the sender may not describe.
 protocol::ConsumerGroupHeartbeatResponse subscribe(
     const Screening<protocol::ConsumerGroupHeartbeatRequest>& screening);
+protocol::ShareGroupHeartbeatResponse subscribe(
+    const Screening<protocol::ShareGroupHeartbeatRequest>& screening);
 /// Needs Describe on each group.
 protocol::DescribeGroupsResponse describe_groups(
     const Screening<protocol::DescribeGroupsRequest>& screening);
 /// Needs Describe on each group, and on all topics that are assigned to the group's members.
 protocol::ConsumerGroupDescribeResponse describe_groups(
     const Screening<protocol::ConsumerGroupDescribeRequest>& screening);
+protocol::ShareGroupDescribeResponse describe_groups(
+    const Screening<protocol::ShareGroupDescribeRequest>& screening);
 /// Without Describe on the cluster, lists only the groups on which the sender has Describe.
 protocol::ListGroupsResponse list_groups(const Screening<protocol::ListGroupsRequest>& screening);
 /// Needs Delete on each group.
@@ -109,15 +113,21 @@ protocol::DeleteGroupsResponse delete_groups(
 /// Needs Read on the group and on each topic.
 protocol::OffsetCommitResponse commit_offsets(
     const Screening<protocol::OffsetCommitRequest>& screening);
+protocol::AlterShareGroupOffsetsResponse commit_offsets(
+    const Screening<protocol::AlterShareGroupOffsetsRequest>& screening);
 /// Needs Read on the group and on each topic, and Write on the transactional id.
 protocol::TxnOffsetCommitResponse commit_offsets(
     const Screening<protocol::TxnOffsetCommitRequest>& screening);
 /// Needs Describe on each group and each topic. A request for all topics omits the hidden topics.
 protocol::OffsetFetchResponse fetch_offsets(
     const Screening<protocol::OffsetFetchRequest>& screening);
+protocol::DescribeShareGroupOffsetsResponse fetch_offsets(
+    const Screening<protocol::DescribeShareGroupOffsetsRequest>& screening);
 /// Needs Delete on the group, and Read on each topic.
 protocol::OffsetDeleteResponse delete_offsets(
     const Screening<protocol::OffsetDeleteRequest>& screening);
+protocol::DeleteShareGroupOffsetsResponse delete_offsets(
+    const Screening<protocol::DeleteShareGroupOffsetsRequest>& screening);
 
 // transaction_rules.cc
 

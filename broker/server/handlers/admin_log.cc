@@ -22,6 +22,7 @@ constexpr TracePoint admin_features_changed{"admin.features_changed", TraceLevel
 constexpr TracePoint admin_groups_deleted{"admin.groups_deleted", TraceLevel::notice};
 constexpr TracePoint admin_leaders_elected{"admin.leaders_elected", TraceLevel::notice};
 constexpr TracePoint admin_offsets_deleted{"admin.offsets_deleted", TraceLevel::notice};
+constexpr TracePoint admin_offsets_reset{"admin.offsets_reset", TraceLevel::notice};
 constexpr TracePoint admin_partitions_added{"admin.partitions_added", TraceLevel::notice};
 constexpr TracePoint admin_partitions_reassigned{"admin.partitions_reassigned", TraceLevel::notice};
 constexpr TracePoint admin_quotas_changed{"admin.quotas_changed", TraceLevel::notice};
@@ -169,6 +170,8 @@ void log_settings(HandlerContext context, const ChangedSettings& changed,
   }
   lines.finish();
 }
+
+constexpr std::size_t logged_group_bytes_max = 200;  // A group's id is repeated for each partition.
 
 }  // namespace
 
@@ -333,13 +336,33 @@ void log_changes(HandlerContext context, const protocol::DeleteGroupsRequest&,
 void log_changes(HandlerContext context, const protocol::OffsetDeleteRequest& request,
                  const protocol::OffsetDeleteResponse& response) {
   ChangeLines lines(context, admin_offsets_deleted);
-  constexpr std::size_t group_bytes_max = 200;  // The group's id is repeated for each partition.
-  const std::string group = request.group_id.substr(0, group_bytes_max);
+  const std::string group = request.group_id.substr(0, logged_group_bytes_max);
   for (const auto& topic : response.topics) {
     for (const auto& result : topic.partitions)
       lines.add(result.error_code,
                 partition_in_words(topic.name, result.partition_index) + " of group " + group);
   }
+  lines.finish();
+}
+
+void log_changes(HandlerContext context, const protocol::AlterShareGroupOffsetsRequest& request,
+                 const protocol::AlterShareGroupOffsetsResponse& response) {
+  ChangeLines lines(context, admin_offsets_reset);
+  const std::string group = " of group " + request.group_id.substr(0, logged_group_bytes_max);
+  for (const auto& topic : response.responses) {
+    for (const auto& result : topic.partitions)
+      lines.add(result.error_code,
+                partition_in_words(topic.topic_name, result.partition_index) + group);
+  }
+  lines.finish();
+}
+
+void log_changes(HandlerContext context, const protocol::DeleteShareGroupOffsetsRequest& request,
+                 const protocol::DeleteShareGroupOffsetsResponse& response) {
+  ChangeLines lines(context, admin_offsets_deleted);
+  const std::string group = " of group " + request.group_id.substr(0, logged_group_bytes_max);
+  for (const auto& topic : response.responses)
+    lines.add(topic.error_code, topic.topic_name + group);
   lines.finish();
 }
 

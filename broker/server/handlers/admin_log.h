@@ -20,6 +20,8 @@ void log_changes(HandlerContext context, const protocol::AlterClientQuotasReques
 void log_changes(HandlerContext context,
                  const protocol::AlterPartitionReassignmentsRequest& request,
                  const protocol::AlterPartitionReassignmentsResponse& response);
+void log_changes(HandlerContext context, const protocol::AlterShareGroupOffsetsRequest& request,
+                 const protocol::AlterShareGroupOffsetsResponse& response);
 void log_changes(HandlerContext context, const protocol::AlterUserScramCredentialsRequest& request,
                  const protocol::AlterUserScramCredentialsResponse& response);
 void log_changes(HandlerContext context, const protocol::CreateAclsRequest& request,
@@ -34,6 +36,8 @@ void log_changes(HandlerContext context, const protocol::DeleteGroupsRequest& re
                  const protocol::DeleteGroupsResponse& response);
 void log_changes(HandlerContext context, const protocol::DeleteRecordsRequest& request,
                  const protocol::DeleteRecordsResponse& response);
+void log_changes(HandlerContext context, const protocol::DeleteShareGroupOffsetsRequest& request,
+                 const protocol::DeleteShareGroupOffsetsResponse& response);
 void log_changes(HandlerContext context, const protocol::DeleteTopicsRequest& request,
                  const protocol::DeleteTopicsResponse& response);
 void log_changes(HandlerContext context, const protocol::ElectLeadersRequest& request,

@@ -36,6 +36,8 @@ struct Caller {
   /// closes after the response, so that a node can authenticate on a new connection.
   bool dismissed = false;
   LongPolls polls;
+  /// See share::Manager::new_connection(). It is null until the first ShareFetch.
+  std::shared_ptr<const std::uint64_t> share_connection;
   GrantedNames readable_topics;
   GrantedNames writable_topics;
   GrantedNames writable_transactional_ids;

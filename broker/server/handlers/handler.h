@@ -62,7 +62,8 @@ protocol::DescribeTopicPartitionsResponse handle(
 protocol::DescribeUserScramCredentialsResponse handle(
     HandlerContext context, const protocol::DescribeUserScramCredentialsRequest& request);
 protocol::FindCoordinatorResponse handle(HandlerContext context,
-                                         const protocol::FindCoordinatorRequest& request);
+                                         const protocol::FindCoordinatorRequest& request,
+                                         protocol::Version version);
 protocol::IncrementalAlterConfigsResponse handle(
     HandlerContext context, const protocol::IncrementalAlterConfigsRequest& request);
 protocol::InitProducerIdResponse handle(HandlerContext context,

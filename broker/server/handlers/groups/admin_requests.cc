@@ -84,6 +84,17 @@ protocol::ConsumerGroupDescribeResponse handle(
                                                  request.include_authorized_operations, describe)};
 }
 
+protocol::ShareGroupDescribeResponse handle(GroupCall& call,
+                                            const protocol::ShareGroupDescribeRequest& request) {
+  using Description = protocol::ShareGroupDescribeResponse::Group;
+  const auto describe = [&](GroupMachine& machine, Step& step, const std::string& id) {
+    const Outcome<> served = check_share_groups(call);
+    return served ? machine.describe_share(step, id) : Description{served.error().code};
+  };
+  return {.groups = describe_groups<Description>(call, request.group_ids,
+                                                 request.include_authorized_operations, describe)};
+}
+
 protocol::ListGroupsResponse handle(GroupCall& call, const protocol::ListGroupsRequest& request) {
   auto response = list_groups(call, request);
   return response ? std::move(*response)

@@ -19,6 +19,8 @@ struct GroupCall {
 
 /// Checks that the cluster supports KIP-848 consumer groups. Errors: UNSUPPORTED_VERSION.
 Outcome<> check_consumer_groups(const GroupCall& call);
+/// The same for share groups.
+Outcome<> check_share_groups(const GroupCall& call);
 
 // member_requests.cc
 protocol::JoinGroupResponse handle(GroupCall& call, const protocol::JoinGroupRequest& request);
@@ -27,6 +29,8 @@ protocol::HeartbeatResponse handle(GroupCall& call, const protocol::HeartbeatReq
 protocol::LeaveGroupResponse handle(GroupCall& call, const protocol::LeaveGroupRequest& request);
 protocol::ConsumerGroupHeartbeatResponse handle(
     GroupCall& call, const protocol::ConsumerGroupHeartbeatRequest& request);
+protocol::ShareGroupHeartbeatResponse handle(GroupCall& call,
+                                             const protocol::ShareGroupHeartbeatRequest& request);
 // offset_requests.cc
 protocol::OffsetCommitResponse handle(GroupCall& call,
                                       const protocol::OffsetCommitRequest& request);
@@ -43,5 +47,18 @@ protocol::ConsumerGroupDescribeResponse handle(
 protocol::ListGroupsResponse handle(GroupCall& call, const protocol::ListGroupsRequest& request);
 protocol::DeleteGroupsResponse handle(GroupCall& call,
                                       const protocol::DeleteGroupsRequest& request);
+protocol::ShareGroupDescribeResponse handle(GroupCall& call,
+                                            const protocol::ShareGroupDescribeRequest& request);
+// share_requests.cc
+protocol::DescribeShareGroupOffsetsResponse handle(
+    GroupCall& call, const protocol::DescribeShareGroupOffsetsRequest& request);
+protocol::AlterShareGroupOffsetsResponse handle(
+    GroupCall& call, const protocol::AlterShareGroupOffsetsRequest& request);
+protocol::DeleteShareGroupOffsetsResponse handle(
+    GroupCall& call, const protocol::DeleteShareGroupOffsetsRequest& request);
+protocol::ReadShareGroupStateResponse handle(GroupCall& call,
+                                             const protocol::ReadShareGroupStateRequest& request);
+protocol::WriteShareGroupStateResponse handle(GroupCall& call,
+                                              const protocol::WriteShareGroupStateRequest& request);
 
 }  // namespace faultline

@@ -75,6 +75,24 @@ Outcome<Response> deferred_response(GroupCall& call, const std::string& group_id
   return response;
 }
 
+/// Replaces `response` with an error if there is no memory for its assignment.
+template <class Response>
+void charge_assignment(GroupCall& call, Outcome<Response>& response) {
+  if (!response || !response->assignment) return;
+  std::size_t bytes = 0;
+  for (const auto& topic : response->assignment->topic_partitions)
+    bytes += sizeof(topic) + 4 * topic.partitions.size();
+  if (const Outcome<> charged = charge_response(call, bytes); !charged) response = charged.error();
+}
+
+template <class Response>
+Response heartbeat_response(Outcome<Response> result) {
+  if (result) return std::move(*result);
+  auto response = group::error_response<Response>(result.error().code);
+  if (!result.error().message.empty()) response.error_message = result.error().message;
+  return response;
+}
+
 Outcome<protocol::ConsumerGroupHeartbeatResponse> consumer_heartbeat(
     GroupCall& call, const protocol::ConsumerGroupHeartbeatRequest& request) {
   // Only the group's coordinator reports that the feature is off. That error is fatal for clients,
@@ -96,13 +114,21 @@ Outcome<protocol::ConsumerGroupHeartbeatResponse> consumer_heartbeat(
   TRY(call.groups().decide(request.group_id, EmptyGroupId::valid,
                            [&](GroupMachine& machine, Step& step) {
                              response = machine.heartbeat(step, request, client);
-                             if (!response || !response->assignment) return;
-                             std::size_t bytes = 0;
-                             for (const auto& topic : response->assignment->topic_partitions)
-                               bytes += sizeof(topic) + 4 * topic.partitions.size();
-                             if (const Outcome<> charged = charge_response(call, bytes); !charged)
-                               response = charged.error();
+                             charge_assignment(call, response);
                            }));
+  return response;
+}
+
+Outcome<protocol::ShareGroupHeartbeatResponse> share_group_heartbeat(
+    GroupCall& call, const protocol::ShareGroupHeartbeatRequest& request) {
+  TRY(group::check_heartbeat(request));
+  Outcome<protocol::ShareGroupHeartbeatResponse> response;
+  const auto decision = [&](GroupMachine& machine, Step& step) {
+    const Outcome<> served = check_share_groups(call);
+    response = served ? machine.share_heartbeat(step, request, client_of(call)) : served.error();
+    charge_assignment(call, response);
+  };
+  TRY(call.groups().decide(request.group_id, EmptyGroupId::valid, decision));
   return response;
 }
 
@@ -166,12 +192,12 @@ protocol::LeaveGroupResponse handle(GroupCall& call, const protocol::LeaveGroupR
 
 protocol::ConsumerGroupHeartbeatResponse handle(
     GroupCall& call, const protocol::ConsumerGroupHeartbeatRequest& request) {
-  auto result = consumer_heartbeat(call, request);
-  if (result) return std::move(*result);
-  auto response =
-      group::error_response<protocol::ConsumerGroupHeartbeatResponse>(result.error().code);
-  if (!result.error().message.empty()) response.error_message = result.error().message;
-  return response;
+  return heartbeat_response(consumer_heartbeat(call, request));
+}
+
+protocol::ShareGroupHeartbeatResponse handle(GroupCall& call,
+                                             const protocol::ShareGroupHeartbeatRequest& request) {
+  return heartbeat_response(share_group_heartbeat(call, request));
 }
 
 }  // namespace faultline

@@ -46,6 +46,29 @@ void charge_or_withhold(Caller& caller, protocol::FetchResponse& response) {
   caller.throttle.next_fetch_at = after(meter->now, delay);
 }
 
+// Acquired records cannot be withheld, so a share consumer pays afterwards. Its next fetch gets the
+// delay: a connection that is muted while it holds records could not acknowledge them in time.
+std::size_t share_fetch_allowance(Caller& caller, std::size_t wanted) {
+  const auto meter = consumer_meter(caller, *caller.throttle.responding);
+  if (!meter) return wanted;
+  const Duration delay = meter->delay();
+  if (delay > Duration() && meter->now < caller.throttle.next_fetch_at) {
+    caller.throttle.quotas->mute(caller, delay);
+    caller.throttle.next_fetch_at = after(meter->now, delay);
+    return 0;
+  }
+
+  caller.throttle.next_fetch_at = no_deadline;
+  const std::int64_t bytes_max = std::max<std::int64_t>(
+      {meter->bucket.available(meter->now, meter->limit), meter->limit.rate, 1});
+  return std::min(wanted, static_cast<std::size_t>(bytes_max));
+}
+
+void charge_share_fetch(Caller& caller, std::size_t bytes) {
+  if (const auto meter = consumer_meter(caller, *caller.throttle.responding))
+    meter->charge(static_cast<std::int64_t>(bytes));
+}
+
 Result<FetchResult> fetch_within_quota(HandlerContext context,
                                        const protocol::RequestHeader& header,
                                        protocol::FetchRequest& request) {

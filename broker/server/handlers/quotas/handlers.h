@@ -16,6 +16,10 @@ Result<FetchResult> fetch_within_quota(HandlerContext context,
 /// Charges the records of a consumer's response, or takes them out and delays the consumer.
 /// Requires: Throttle::responding is set.
 void charge_or_withhold(Caller& caller, protocol::FetchResponse& response);
+/// Returns how many of `wanted` bytes a ShareFetch may acquire. With 0, the consumer is delayed.
+/// Both functions require that Throttle::responding is set.
+std::size_t share_fetch_allowance(Caller& caller, std::size_t wanted);
+void charge_share_fetch(Caller& caller, std::size_t bytes);
 
 // These functions call forward() and enforce controller_mutation_rate. Requires:
 // Throttle::responding is set.

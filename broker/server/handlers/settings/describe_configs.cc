@@ -197,8 +197,12 @@ Outcome<> describe_group(Broker& broker, const std::string& name, Describer& des
       broker.image().config(metadata::ConfigScope::group, name);
   for (const auto& key : group_config_table().keys()) {
     Values values;  // A setting that has no effect has no default.
-    if (key.has_effect)
-      values = sources.of_broker_key(*broker_config_table().find("group." + std::string(key.name)));
+    const std::string key_name(key.name);
+    if (const auto* preset = broker_config_table().find("group." + key_name)) {
+      values = sources.of_broker_key(*preset);
+    } else if (key.has_effect) {
+      values.push_back({key_name, group_config_table().get({}, key), ConfigSource::built_in});
+    }
     if (const auto own = overrides.find(key.name); own != overrides.end())
       values.insert(values.begin(), {own->first, own->second, ConfigSource::group});
     if (!values.empty()) describer.add(key, key.name, values, /*read_only=*/false);

@@ -57,7 +57,7 @@ auto add_each_for_client(HandlerContext context,
 const metadata::TopicImage* offsets_topic_of(HandlerContext context) {
   const metadata::ClusterImage& image = context.broker.image();
   if (image.topic(metadata::offsets_topic) == nullptr)
-    handle(context, protocol::FindCoordinatorRequest());
+    handle(context, protocol::FindCoordinatorRequest(), /*version=*/0);
   return image.topic(metadata::offsets_topic);
 }
 

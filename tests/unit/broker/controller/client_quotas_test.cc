@@ -71,7 +71,8 @@ TEST_CASE(
   cluster.fall_silent(1);
   cluster.come_back(1);
   cluster.pass(cluster.config.session_timeout / 4);
-  CHECK(cluster.image().features() == metadata::FeatureLevels{{"metadata.version", 3}});
+  CHECK(cluster.image().features() ==
+        metadata::FeatureLevels{{"metadata.version", 4}, {"share.version", 2}});
   CHECK(cluster.controller.alter_client_quotas({quota_of_user("u", 1)}, false).has_value());
 }
 

@@ -106,7 +106,8 @@ TEST_CASE("controller: upgrading the last broker permanently enables coordinator
   cluster.come_back(1);
   cluster.pass(cluster.config.session_timeout / 4);
   CHECK(cluster.image().features() == metadata::FeatureLevels{{"group.version", 1},
-                                                              {"metadata.version", 3},
+                                                              {"metadata.version", 4},
+                                                              {"share.version", 2},
                                                               {"transaction.version", 2}});
   CHECK(set_policy("orders", "compact"));
   CHECK_FALSE(
@@ -117,6 +118,23 @@ TEST_CASE("controller: upgrading the last broker permanently enables coordinator
   CHECK_FALSE(set_policy("__consumer_offsets", "delete"));
   CHECK_FALSE(cluster.controller.create_partitions("__consumer_offsets", 2, {}, false).has_value());
   CHECK_FALSE(cluster.controller.delete_topic(offsets.topic_id).has_value());
+}
+
+TEST_CASE("controller: share groups begin with the last upgraded broker, and other features stay") {
+  Cluster cluster;
+  static_cast<void>(cluster.controller.take_records());
+  REQUIRE(cluster.replayed.apply(metadata::FeatureRecord{"metadata.version", 2}).has_value());
+  cluster.controller.lead(cluster.now, cluster.replayed);
+  join(cluster, 1, metadata::supported_features(3));
+  REQUIRE(cluster.beat(1).has_value());
+  cluster.join(2);
+  cluster.fall_silent(1);
+  CHECK(cluster.image().features() == metadata::FeatureLevels{{"metadata.version", 3}});
+
+  cluster.come_back(1);
+  cluster.pass(cluster.config.session_timeout / 4);
+  CHECK(cluster.image().features() ==
+        metadata::FeatureLevels{{"metadata.version", 4}, {"share.version", 2}});
 }
 
 }  // namespace

@@ -292,17 +292,18 @@ TEST_CASE("control: features are described by levels, and unknown levels are ref
     return cluster.ask(client, request).error_code;
   };
   using protocol::FeatureUpgradeType;
-  CHECK(update("metadata.version", 3, FeatureUpgradeType::upgrade) == ErrorCode::none);
-  CHECK(update("metadata.version", 4, FeatureUpgradeType::upgrade) ==
+  CHECK(update("metadata.version", 4, FeatureUpgradeType::upgrade) == ErrorCode::none);
+  CHECK(update("metadata.version", 5, FeatureUpgradeType::upgrade) ==
         ErrorCode::invalid_update_version);
   CHECK(update("metadata.version", 0, FeatureUpgradeType::unsafe_downgrade) ==
         ErrorCode::invalid_update_version);
-  CHECK(update("share.version", 1, FeatureUpgradeType::upgrade) ==
+  CHECK(update("streams.version", 1, FeatureUpgradeType::upgrade) ==
         ErrorCode::invalid_update_version);
-  CHECK(update("metadata.version", 3, FeatureUpgradeType{9}) == ErrorCode::invalid_update_version);
+  CHECK(update("metadata.version", 4, FeatureUpgradeType{9}) == ErrorCode::invalid_update_version);
   CHECK(cluster.image().applied() == before);
   CHECK(cluster.image().features() == metadata::FeatureLevels{{"group.version", 1},
-                                                              {"metadata.version", 3},
+                                                              {"metadata.version", 4},
+                                                              {"share.version", 2},
                                                               {"transaction.version", 2}});
 }
 
@@ -315,8 +316,10 @@ TEST_CASE("control: registrations that make no sense are refused") {
   good.cluster_id = "test";
   good.incarnation_id = Uuid::of(5, 5);
   good.listeners = {{"PLAINTEXT", "n12", 9092, 0}};
-  good.features = {
-      {"metadata.version", 1, 3}, {"group.version", 0, 1}, {"transaction.version", 0, 2}};
+  good.features = {{"metadata.version", 1, 4},
+                   {"share.version", 0, 2},
+                   {"group.version", 0, 1},
+                   {"transaction.version", 0, 2}};
   good.log_dirs = {Uuid::of(5, 6)};
   const auto code_of = [&](auto&& spoil) {
     protocol::BrokerRegistrationRequest request = good;

@@ -29,6 +29,7 @@ struct Rig {
   RandomStream random{1};
   Time now;
   std::vector<Logged> log;
+  std::int64_t end_offset = 0;
   std::unique_ptr<GroupMachine> machine;
 
   /// Starts with a topic "t" that has four partitions, and with no initial rebalance delay.
@@ -41,9 +42,10 @@ struct Rig {
       Rig& rig;
       Step step;
       ~Appender() {
+        rig.end_offset += std::ssize(step.records);
         for (auto& record : step.records) rig.log.push_back({std::move(record), step.producer_id});
       }
-    } appender{*this, {now, now.time_since_epoch() / 1ms, image, random}};
+    } appender{*this, {now, now.time_since_epoch() / 1ms, image, random, end_offset}};
     return action(appender.step);
   }
 

@@ -104,6 +104,12 @@ std::vector<Case> record_cases(const Scene& s) {
       with(transactional, 12, changes, {txn(write), topic(write)}),  // CVE-2018-17196
       with(fetch, 12, harmless, {topic(read)}),
       with(fetch, 13, harmless, {topic(read)}),
+      with(ShareFetchRequest{.group_id = s.group,
+                             .member_id = "m",
+                             .max_records = 1,
+                             .topics = {{s.topic_id, {{1}}}}},
+           2, harmless, {group(read), topic(read)}),
+      with(ShareAcknowledgeRequest{s.group, "m", 1}, 2, harmless, {group(read)}),
       // CVE-2018-1288
       with(as_follower, 12, harmless, {{{}, ErrorCode::topic_authorization_failed}}),
       with(ListOffsetsRequest{-1, 0, {{s.topic, {{1, -1, latest}}}}}, 8, harmless,
@@ -147,6 +153,15 @@ std::vector<Case> topic_cases(const Scene& s) {
                          1, changes, {need(alter_configs)}));
   };
   add_settings(2, s.topic, "retention.ms", topic);
+  const auto dead_letters_to = [&](const std::string& name) {
+    return IncrementalAlterConfigsRequest{
+        {{32, s.group, {{"errors.deadletterqueue.topic.name", 0, name}}}}, /*validate_only=*/true};
+  };
+  cases.push_back(
+      with(dead_letters_to(s.topic), 1, harmless, {group(alter_configs), topic(write)}));
+  cases.push_back(
+      with(dead_letters_to(s.new_topic), 1, harmless,
+           {group(alter_configs), topic(write), either(topic(create), cluster(create))}));
   add_settings(32, s.group, "consumer.heartbeat.interval.ms", group);
   add_settings(4, "2", "max.connections", cluster);
   return cases;
@@ -187,6 +202,29 @@ std::vector<Case> group_cases(const Scene& s) {
            {group(describe), listed(topic(describe), &Scene::topic)}),
       with(OffsetDeleteRequest{s.group, {{s.topic, {{1}}}}}, 0, changes,
            {group(remove), topic(read)}),
+  };
+}
+
+// The scene's group has another type, so these requests change nothing.
+std::vector<Case> share_coordinator_cases(const Scene& s) {
+  using enum Operation;
+  const Need nodes_only{{}, ErrorCode::cluster_authorization_failed};
+  const std::vector<DescribeShareGroupOffsetsRequest::Group::Topic> wanted{{s.topic, {1}}};
+  return {
+      with(FindCoordinatorRequest{"", 2, {s.group}}, 6, harmless, {cluster(cluster_action)}),
+      with(ShareGroupHeartbeatRequest{s.group, "m", 0, {}, std::vector{s.topic}}, 1, harmless,
+           {group(read), topic(describe)}),
+      with(ShareGroupDescribeRequest{{s.group}}, 1, harmless, {group(describe)}),
+      with(DescribeShareGroupOffsetsRequest{{{s.group, wanted}}}, 1, harmless,
+           {group(describe), topic(describe)}),
+      with(AlterShareGroupOffsetsRequest{s.group, {{s.topic, {{1, 0}}}}}, 0, harmless,
+           {group(read), topic(read)}),
+      with(DeleteShareGroupOffsetsRequest{s.group, {{s.topic}}}, 0, harmless,
+           {group(remove), topic(read)}),
+      with(ReadShareGroupStateRequest{s.group, {{s.topic_id, {{1, 0}}}}}, 0, harmless,
+           {nodes_only}),
+      with(WriteShareGroupStateRequest{s.group, {{s.topic_id, {{1, 0}}}}}, 1, harmless,
+           {nodes_only}),
   };
 }
 
@@ -268,8 +306,8 @@ std::vector<Case> cluster_cases(const Scene& s) {
 
 std::vector<Case> all_cases(const Scene& scene) {
   std::vector<Case> all;
-  for (const auto make :
-       {record_cases, topic_cases, group_cases, transaction_cases, cluster_cases}) {
+  for (const auto make : {record_cases, topic_cases, group_cases, share_coordinator_cases,
+                          transaction_cases, cluster_cases}) {
     for (Case& one : make(scene)) all.push_back(std::move(one));
   }
   return all;

@@ -1,0 +1,4 @@
+faultline_component(share
+  COLD dead_letters.cc
+  WARM
+  DEPS share_delivery coordinator replica config client runtime)

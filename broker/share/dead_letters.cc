@@ -1,0 +1,282 @@
+// Dead letters (KIP-1191). The leader stores that a record is being archived, produces its letter,
+// and then archives it. A new leader resumes this, so a letter may come twice.
+//
+// Kafka archives the record even if its letter cannot be written. Here the record stays in the
+// window, and the broker warns and retries until the topic works or the group no longer names it.
+#include <algorithm>
+#include <array>
+#include <string>
+#include <utility>
+
+#include "broker/catalog/probes.h"
+#include "broker/client/connection.h"
+#include "broker/config/effective_config.h"
+#include "broker/protocol/batch_builder.h"
+#include "broker/replica/replicas.h"
+#include "broker/share/group_store.h"
+#include "runtime/held_permits.h"
+
+namespace faultline::share {
+namespace {
+
+constexpr TracePoint dead_letter_failed{"share.dead_letter_failed", TraceLevel::warning};
+constexpr TracePoint dead_letter_bare{"share.dead_letter_without_copy", TraceLevel::warning};
+
+/// One batch of dead letters from one share-partition. All functions suspend.
+class LetterBatch {
+ public:
+  LetterBatch(GroupStore& group, SharePartition& source)
+      : group_(group),
+        commons_(group.commons()),
+        source_(source),
+        topic_(group.config().errors_deadletterqueue_topic_name) {}
+
+  /// Writes the letters of the first records that wait for one, and archives these records.
+  Outcome<> write(bool is_retry) {
+    constexpr std::size_t ranges_max = 500;
+    std::vector<Range> pending;
+    for (const Range& range : source_.window()->ranges()) {
+      if (range.state == RecordState::archiving && pending.size() < ranges_max)
+        pending.push_back(range);
+    }
+    if (!group_.rules().has_dead_letters) {
+      source_.finish_archiving(std::vector<Offsets>(pending.begin(), pending.end()));
+      return {};
+    }
+
+    TRY(source_.wait_stored(source_.window()->version(), commons_.write_deadline()));
+    TRY(check_topic());
+    std::optional<Result<Mutex::Guard>> alone;
+    if (is_retry) alone.emplace(commons_.retrying_letters.lock());
+    if (!commons_.letter_writers.acquire()) return ApiError(ErrorCode::not_leader_or_follower);
+    const HeldPermits permit(commons_.letter_writers, 1);
+    if (const Outcome<> filled = fill(pending); !filled && done_.empty()) return filled;
+
+    if (const std::int32_t count = builder_.count(); count > 0) {
+      TRY(produce(std::move(builder_).build().value()));
+      commons_.dead_letters += count;
+      reachable(probes::dead_letter_written);
+    }
+    source_.finish_archiving(done_);
+    return {};
+  }
+
+ private:
+  /// The batch of the source partition that is being read, and its current record.
+  struct Cursor {
+    std::int64_t last_offset = -1;
+    std::int64_t marker_offset = -1;
+    std::optional<protocol::RecordIterator> records{};
+    protocol::RawRecord record{};
+    std::int64_t record_offset = -1;
+  };
+
+  // The broker writes with its own rights, so only a topic that is meant for this may get letters.
+  Outcome<> check_topic() {
+    const std::string& prefix = commons_.config.errors_deadletterqueue_topic_name_prefix;
+    if (!topic_.starts_with(prefix) || topic_.starts_with("__"))
+      return ApiError(ErrorCode::invalid_config, "the topic's name must begin with " + prefix);
+    if (commons_.image.topic(topic_) == nullptr) return create_topic();
+
+    const TopicConfig config = effective_topic_config(commons_.config, commons_.image, topic_);
+    if (!config.errors_deadletterqueue_group_enable)
+      return ApiError(ErrorCode::invalid_config,
+                      "the topic needs errors.deadletterqueue.group.enable=true");
+    topic_id_ = commons_.image.topic(topic_)->id;
+    bytes_max_ = static_cast<std::size_t>(
+        std::min<std::int64_t>(config.max_message_bytes, config.segment_bytes));
+    return {};
+  }
+
+  /// Returns why the caller has to try again.
+  ApiError create_topic() {
+    ApiError absent(ErrorCode::unknown_topic_or_partition, "the topic does not exist");
+    if (!commons_.config.errors_deadletterqueue_auto_create_topics_enable) return absent;
+    protocol::CreateTopicsRequest request;
+    request.timeout_ms = commons_.config.share_coordinator_write_timeout_ms;
+    auto& topic = request.topics.emplace_back();
+    topic.name = topic_;
+    topic.num_partitions = -1;
+    topic.replication_factor = -1;
+    topic.configs = {{"errors.deadletterqueue.group.enable", "true"}};
+
+    const auto response = commons_.create_topics(request, commons_.write_deadline());
+    if (response && !response->topics.empty())
+      absent.message = response->topics.front().error_message.value_or(absent.message);
+    return absent;
+  }
+
+  Outcome<> fill(const std::vector<Range>& pending) {
+    const Result<Mutex::Guard> alone = commons_.decompressing.lock();
+    if (!alone) return ApiError(alone.error());
+    Cursor cursor;
+    for (const Range& range : pending) {
+      for (std::int64_t offset = range.first; offset <= range.last; ++offset, maybe_yield()) {
+        TRY(seek(cursor, offset));
+        const protocol::RawRecord copy =
+            cursor.record_offset == offset ? cursor.record : protocol::RawRecord();
+        if (cursor.marker_offset != offset && !add(range, offset, copy)) return {};
+        done_.push_back({offset, offset});
+      }
+    }
+    return {};
+  }
+
+  /// Finds no record if the group wants no copies, or if the record has left the log.
+  Outcome<> seek(Cursor& cursor, std::int64_t offset) {
+    TRY(source_.check_open());
+    if (offset > cursor.last_offset) {
+      cursor = {};
+      const Partition& partition = source_.partition();
+      // After an unclean election, the log may end below the window.
+      if (offset < partition.log_start_offset() || offset >= partition.log_end_offset()) return {};
+      const PartitionRead read = TRY(source_.partition().read(offset, 1, /*at_least_one=*/true));
+      if (read.records.empty()) return ApiError(ErrorCode::offset_not_available);
+
+      const auto batch = protocol::BatchView::parse(read.records.parts().front()).value();
+      cursor.last_offset = batch.last_offset();
+      if (batch.is_control()) cursor.marker_offset = batch.base_offset();
+      if (!group_.config().errors_deadletterqueue_copy_record_enable) return {};
+      auto records = protocol::RecordIterator::open(
+          batch, std::max(protocol::decompressed_bytes_max_default, batch.size()), maybe_yield);
+      if (!records) return ApiError(records.error());
+      cursor.records = *std::move(records);
+    }
+
+    for (; cursor.records && cursor.record_offset < offset; maybe_yield()) {
+      const Result<bool> found = cursor.records->next(cursor.record);
+      if (!found) return ApiError(found.error());
+      cursor.record_offset = *found ? cursor.records->offset_of(cursor.record) : INT64_MAX;
+    }
+    return {};
+  }
+
+  std::array<protocol::RecordHeader, 6> headers_of(const Range& range, std::int64_t offset) const {
+    // The cause is not stored, so for a loaded range only the count can tell it.
+    const bool is_exhausted =
+        range.changed_in == 0 ? range.count >= group_.rules().delivery_limit : range.is_exhausted;
+    const auto header = [](const char* name, std::string_view value) {
+      return protocol::RecordHeader{std::string("__dlq.errors.") + name, Slice::copy_of(value)};
+    };
+    const TopicPartition& source = source_.partition().topic_partition();
+    return {header("topic", source.topic),
+            header("partition", std::to_string(source.partition)),
+            header("offset", std::to_string(offset)),
+            header("group", group_.id()),
+            header("delivery.count", std::to_string(range.count)),
+            header("message", is_exhausted ? "Offset delivery count exceeded the threshold."
+                                           : "Offset rejected by client.")};
+  }
+
+  /// Returns false if the batch is full.
+  bool add(const Range& range, std::int64_t offset, protocol::RawRecord copy) {
+    constexpr std::size_t usual_bytes_max = 1 << 20;
+    constexpr std::size_t framing_bytes = 48;  // An upper bound for the lengths and the deltas.
+    const auto headers = headers_of(range, offset);
+    std::size_t bytes = builder_.size() + framing_bytes + copy.key.value_or(Bytes()).size() +
+                        copy.value.value_or(Bytes()).size();
+    for (const auto& [key, value] : headers) bytes += key.size() + value.value_or(Slice()).size();
+    if (builder_.count() > 0 && bytes > std::min(bytes_max_, usual_bytes_max)) return false;
+
+    if (bytes > bytes_max_ && (copy.key || copy.value)) {
+      commons_.env.trace.emit(dead_letter_bare, {{"group", group_.id()},
+                                                 {"partition", source_.partition().name()},
+                                                 {"offset", offset},
+                                                 {"fix", "raise max.message.bytes of " + topic_}});
+      copy = {};
+    }
+    builder_.append(to_unix_ms(commons_.env.clock.wall_now()), copy.key, copy.value, headers);
+    return true;
+  }
+
+  Outcome<> produce(const Slice& batch) {
+    constexpr std::int16_t acks = -1;
+    const metadata::TopicImage* topic = commons_.image.topic(topic_id_);
+    if (topic == nullptr || topic->partitions.empty()) return ApiError(ErrorCode::unknown_topic_id);
+    const std::int32_t index =
+        source_.partition().id().partition % static_cast<std::int32_t>(topic->partitions.size());
+    const BrokerId leader = commons_.image.partition(topic_id_, index)->leader;
+    const Time deadline = commons_.write_deadline();
+
+    if (leader == commons_.config.node_id) {
+      const std::shared_ptr<Partition> local = TRY(commons_.replicas.partition(topic_id_, index));
+      const protocol::Version version = protocol::api_info(protocol::ApiKey::produce).max_version;
+      const AppendedBatch appended = TRY(local->append(batch, acks, version));
+      return local->wait_committed(appended.ticket, acks, deadline);
+    }
+
+    const auto connection = commons_.connect({leader, coordinator::dead_letter_lane}, deadline);
+    if (!connection)
+      return ApiError(ErrorCode::leader_not_available, to_string(connection.error()));
+    const protocol::ProduceRequest request{std::nullopt,
+                                           acks,
+                                           commons_.config.share_coordinator_write_timeout_ms,
+                                           {{topic_, {{index, batch}}, topic_id_}}};
+    const auto response = (*connection)->call(request, {.deadline = deadline});
+    if (!response || response->responses.empty() ||
+        response->responses.front().partition_responses.empty())
+      return ApiError(ErrorCode::request_timed_out, "the topic's leader has not responded");
+    const auto& result = response->responses.front().partition_responses.front();
+    if (result.error_code == ErrorCode::none) return {};
+    return ApiError(result.error_code, result.error_message.value_or(""));
+  }
+
+  GroupStore& group_;
+  Commons& commons_;
+  SharePartition& source_;
+  const std::string topic_;
+  Uuid topic_id_{};
+  std::size_t bytes_max_ = 0;
+  protocol::BatchBuilder builder_;
+  std::vector<Offsets> done_;
+};
+
+}  // namespace
+
+void GroupStore::start_dead_letters() {
+  start("dead letters", writes_dead_letters_, &GroupStore::write_all_dead_letters);
+}
+
+void GroupStore::write_all_dead_letters() {
+  constexpr Duration pause_step = 100ms;
+  constexpr Duration pause_max = 5s;
+  // A change of leader causes a few failures, which need no warning.
+  constexpr std::int64_t first_warning = 7;
+  constexpr std::int64_t failures_per_warning = 12;
+  for (std::int64_t failures = 0;;) {
+    Batch waiting;
+    for (const auto& [id, one] : partitions) {
+      const Window* window = one->window();
+      if (one->check_open() && window != nullptr && window->has(RecordState::archiving))
+        waiting.push_back(one);
+    }
+    if (waiting.empty()) return;
+
+    Outcome<> all;
+    for (const std::shared_ptr<SharePartition>& one : waiting) {
+      const Outcome<> written = LetterBatch(*this, *one).write(failures > 0);
+      if (written) continue;
+      all = written;
+      // Without members, only this write can show that the group was deleted or reset.
+      one->renew_lease(commons_.env.clock.now());
+    }
+    if (all) {
+      failures = 0;
+      continue;
+    }
+
+    ++commons_.dead_letter_failures;
+    if (++failures % failures_per_warning == first_warning) {
+      commons_.env.trace.emit(
+          dead_letter_failed,
+          {{"group", id_},
+           {"topic", config().errors_deadletterqueue_topic_name},
+           {"why", std::string(to_string(all.error().code)) + " " + all.error().message},
+           {"effect", "the records stay in flight, and deliveries stop when the window is full"}});
+    }
+    const Duration pause = std::min<Duration>(failures * pause_step, pause_max);
+    if (!sleep_until(after(commons_.env.clock.now(), pause))) return;
+  }
+}
+
+}  // namespace faultline::share

@@ -1,0 +1,1 @@
+faultline_component(share_delivery WARM DEPS broker_catalog protocol base)

@@ -1,0 +1,1 @@
+faultline_test(share DEPS share_delivery)
