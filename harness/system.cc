@@ -95,6 +95,7 @@ std::vector<reports::Row> real_conditions(const Scenario& scenario, const std::s
   std::vector<reports::Row> rows{
       {"real run", "real processes, sockets, files and time, so this run does not replay", true},
       {"not checked", unchecked + " (simulator only)", true}};
+  if (!scenario.real->server.empty()) rows.push_back({"servers", scenario.real->server, true});
   if (!scenario.real->left_out.empty())
     rows.push_back(reports::list_row("left out", scenario.real->left_out));
   return rows;

@@ -72,16 +72,20 @@ std::vector<reports::Row> tested_rows(const std::map<std::uint64_t, SeedReport>&
 
   std::vector<Metric> metrics;
   std::vector<Metric> of_properties;
+  std::vector<Metric> of_shares;
   std::vector<std::string> refused_calls;
   for (const Metric& metric : total_metrics(seeds)) {
     if (metric.id.starts_with(refused_call_prefix)) {
       refused_calls.push_back(metric.id.substr(refused_call_prefix.size()));
+    } else if (metric.id.starts_with("share_records_")) {
+      of_shares.push_back(metric);
     } else if (metric.id == linearizability_metric) {
       rows.push_back(reports::linearizability_row(metric.count, found, gaps, impact));
     } else {
       (metric.id.starts_with("property_checks") ? of_properties : metrics).push_back(metric);
     }
   }
+  if (!of_shares.empty()) rows.push_back({"share groups", metrics_text(of_shares), true});
   if (!of_properties.empty()) rows.push_back({"properties", metrics_text(of_properties), true});
   if (!metrics.empty()) rows.push_back({"counted", metrics_text(metrics), rows.empty()});
   if (!refused_calls.empty())

@@ -12,7 +12,8 @@ namespace faultline::harness {
 Result<std::unique_ptr<ServerProcess>> ServerProcess::start(const RealSite& site,
                                                             const std::string& directory,
                                                             std::vector<std::string> arguments) {
-  arguments.insert(arguments.begin(), sim::process::own_executable());
+  arguments.insert(arguments.begin(),
+                   site.server.empty() ? sim::process::own_executable() : site.server);
   sim::process::Pipe output = sim::process::Pipe::open();
   if (!output.reading) return Error(Errc::resource_exhausted, "no pipe could be opened");
 

@@ -34,7 +34,10 @@ Result<std::unique_ptr<SiteOwner>> SiteOwner::open() {
   // killed, they become children of this process, which can then wait for them.
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   const int lifeline = ::fcntl(janitor->lifeline.number(), F_DUPFD_CLOEXEC, 3);
-  return std::unique_ptr<SiteOwner>(new SiteOwner({folder, lifeline, janitor->id}));
+  RealSite site{folder, lifeline, janitor->id};
+  if (const char* server = std::getenv("FAULTLINE_REAL_SERVER"); server != nullptr && *server != 0)
+    site.server = std::filesystem::absolute(server, ignored);
+  return std::unique_ptr<SiteOwner>(new SiteOwner(std::move(site)));
 }
 
 SiteOwner::~SiteOwner() {

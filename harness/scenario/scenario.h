@@ -176,6 +176,7 @@ struct RealSite {
   std::vector<std::string> left_out{};  // The parts of the file that need the simulator.
   /// Whether the servers are the functions that were given to Run::add_node() (real/own_servers.h).
   bool runs_nodes = false;
+  std::string server{};  // The program that FAULTLINE_REAL_SERVER puts in place of this one.
 
   bool operator==(const RealSite&) const = default;
 };

@@ -28,6 +28,7 @@
 #include "harness/systems/kafka/monitors/snapshot.h"
 #include "harness/systems/kafka/monitors/stability.h"
 #include "harness/systems/kafka/monitors/transaction_monitor.h"
+#include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/topics/sole_topic.h"
@@ -257,7 +258,13 @@ class ClusterDeployment final : public KafkaDeployment {
     return host == hosts_.end() ? std::string() : (*host)->name();
   }
 
+  void on_pause(const std::string& node, bool is_paused) override {
+    using enum checkers::ShareMemberEvent::Kind;
+    note_share_member(state_, node, is_paused ? paused : resumed);
+  }
+
   void before_end(const std::string& node) override {
+    note_share_member(state_, node, checkers::ShareMemberEvent::Kind::crashed);
     if (!state_.checks_invariants()) return;
     cluster_monitor_.check(running_servers(hosts_));
     for (const auto& host : hosts_) {

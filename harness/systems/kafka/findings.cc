@@ -6,6 +6,7 @@
 #include "checkers/log/examined_log.h"
 #include "checkers/log/log_model.h"
 #include "checkers/log/measure_service.h"
+#include "checkers/shares/check_shares.h"
 #include "harness/scenario/text_values.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
 #include "harness/systems/kafka/linearizability.h"
@@ -150,6 +151,22 @@ void count_examined(const RunState& state, const checkers::LogPromises& promises
     if (!state.spec.checks.log || run.is_beyond_fault_model()) set.count = 0;
     run.result.examined.push_back(std::move(set));
   }
+  for (checkers::Examined& set : checkers::examined_in(run.result.log.shares))
+    run.result.examined.push_back(std::move(set));
+}
+
+void count_share_records(RunResult& result) {
+  const checkers::ShareTotals& totals = result.log.shares;
+  const auto add = [&](const std::string& id, const char* noun, std::uint64_t count) {
+    if (count > 0) result.metrics.push_back({"share_records_" + id, noun, count});
+  };
+  add("accepted", "records accepted", totals.accepted);
+  add("rejected", "rejected", totals.rejected);
+  add("in_doubt", "acknowledged without a response", totals.in_doubt);
+  add("exhausted", "out of attempts", totals.exhausted);
+  add("delivered", "deliveries", totals.deliveries);
+  add("dead", "dead letters", totals.dead_letters);
+  add("dead_missing", "dead letters missing", totals.missing_dead_letters);
 }
 
 }  // namespace
@@ -201,6 +218,7 @@ void collect_findings(RunState& state, const Evidence& evidence) {
   if (tested) result.log.vacuity = *std::move(tested);
   name_answering_brokers(state, answers, result.log);
   count_examined(state, promises, evidence);
+  count_share_records(result);
   report_linearizability(state);
 
   run.report(seen_inside(state));
@@ -261,6 +279,8 @@ void collect_findings(RunState& state, const Evidence& evidence) {
                 "offsets were committed");
   require_often(state.groups.transactions, spec_of(scenario).checks.min_transactions,
                 "transactions were committed");
+  require_often(state.groups.accepted, spec_of(scenario).checks.min_accepted,
+                "records were accepted");
   if (state.security != nullptr) {
     require_often(std::min(state.security->attempts_passed, state.security->attempts_refused),
                   spec_of(scenario).checks.min_access_attempts,

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -42,6 +43,7 @@ struct UnexpectedError {
 };
 
 struct ServedLog;
+struct ShareHandovers;
 struct Stability;
 class SecureCluster;
 
@@ -148,6 +150,7 @@ struct RunState final : ClientHistory {
   SettingChanges settings;
   GroupLedger groups;
   DamageLedger damage;
+  std::shared_ptr<ShareHandovers> share_handovers;  // The ShareMonitors of all brokers share it.
   SecureCluster* security = nullptr;  // This pointer is set only with `cluster.secure`.
   /// When an admin last asked for a server to become a voter, by server id. The server may become a
   /// voter for as long as the request may be in flight.

@@ -61,7 +61,7 @@ Settings broker_file(const Cluster& cluster, const Site& site, const Member& mem
       {"controller.quorum.bootstrap.servers", fmt::format("{}", fmt::join(voters, ","))},
       {"min.insync.replicas", "2"},
       {"disk.reserve.bytes", "0"},
-      {"metadata.version.max", is_upgraded ? "3" : "1"},
+      {"metadata.version.max", is_upgraded ? "4" : "1"},
   };
 }
 

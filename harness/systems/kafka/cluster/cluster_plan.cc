@@ -56,6 +56,11 @@ class Plan {
     fit_coordinators(config);
     for (const auto& [key, value] : server_defaults(scenario_))
       TRY(set_broker_config(config, key, value));
+    if (!spec_of(scenario_).share_groups.empty()) {
+      TRY(set_broker_config(config, "group.share.min.record.lock.duration.ms", "1000"));
+      TRY(set_broker_config(config, "group.share.min.session.timeout.ms", "1"));
+      TRY(set_broker_config(config, "group.share.min.heartbeat.interval.ms", "1"));
+    }
     if (is_cluster(scenario_)) {
       join(server);
       if (spec_of(scenario_).cluster.secure) TRY(plan_security(server));

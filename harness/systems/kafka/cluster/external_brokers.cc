@@ -6,6 +6,7 @@
 #include "harness/systems/kafka/cluster/leader_observer.h"
 #include "harness/systems/kafka/findings.h"
 #include "harness/systems/kafka/monitors/property_monitor.h"
+#include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/workloads/scenario_clients.h"
 
@@ -67,6 +68,11 @@ class ExternalBrokers final : public KafkaDeployment {
   }
   void on_pause(const std::string& node, bool is_paused) override {
     servers_->on_pause(node, is_paused);
+    using enum checkers::ShareMemberEvent::Kind;
+    note_share_member(state_, node, is_paused ? paused : resumed);
+  }
+  void before_end(const std::string& node) override {
+    note_share_member(state_, node, checkers::ShareMemberEvent::Kind::crashed);
   }
 
   std::vector<reports::Row> status() const override {

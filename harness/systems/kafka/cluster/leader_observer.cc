@@ -112,9 +112,10 @@ void LeaderObserver::add_to_timeline(const std::string& name,
 
 bool LeaderObserver::knows_all_leaders() const {
   if (state_.scenario.real && controller_ < 0) return false;
-  return std::ranges::all_of(state_.partitions_of({}), [this](const TopicPartition& partition) {
-    const auto topic = topics_.find(partition.topic);
-    return topic != topics_.end() && topic->second.contains(partition.partition);
+  return std::ranges::all_of(state_.spec.topics, [this](const Topic& topic) {
+    const auto known = topics_.find(topic.name);
+    return known != topics_.end() &&
+           std::ssize(known->second) >= topic.partitions.high - (topic.grows_at ? 1 : 0);
   });
 }
 

@@ -13,6 +13,7 @@
 #include "harness/systems/kafka/explain/loss_steps.h"
 #include "harness/systems/kafka/explain/transaction_events.h"
 #include "reports/finding.h"
+#include "reports/record_life.h"
 #include "reports/scene.h"
 
 namespace faultline::harness {
@@ -129,6 +130,22 @@ std::vector<RunEvent> witness_events(const checkers::Finding& finding,
   return events;
 }
 
+// Adds the earlier holds of the record that a finding of a share group is about.
+void add_holds(Violation& violation, const checkers::Finding& finding,
+               const checkers::LogHistory& history) {
+  const std::optional<reports::RecordLife> life = reports::record_life(finding, history);
+  if (!life) return;
+  for (const reports::LifeStep& step : life->steps) {
+    if (step.ending.empty() || step.is_offending) continue;
+    violation.witness.push_back(
+        {.kind = "operation.hold",
+         .node = step.who,
+         .text = fmt::format("{} for offset {}; {}", step.what, *finding.record, step.ending),
+         .weight = Weight::alarming,
+         .at = Time(step.from)});
+  }
+}
+
 // Adds the time spans of the witness's operations to `violation`. Returns whether any of them is a
 // transaction.
 bool add_spans(Violation& violation, const checkers::Finding& finding,
@@ -240,6 +257,7 @@ void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& 
   if (concerns_coordinator || is_about_removal(finding.anomaly) ||
       is_about_operations(finding.anomaly))
     violation.witness = witness_events(finding, result.history);
+  add_holds(violation, finding, result.history);
 
   const auto want = [&](bool wanted, const Subject& subject, Weight least = Weight::routine) {
     if (wanted) violation.interests.push_back({subject, least});

@@ -47,6 +47,19 @@ void describe_group(const group::ConsumerGroup& group, Duration session_timeout,
   }
 }
 
+// Members share their partitions, and never have to give one up.
+void describe_group(const group::ShareGroup& group, Duration session_timeout,
+                    checkers::GroupStep& seen) {
+  seen.is_classic = false;
+  seen.epoch = group.epoch();
+  for (const auto& [id, member] : group.members()) {
+    seen.members.emplace_back(id, checkers::GroupMember{.epoch = member.epoch,
+                                                        .previous_epoch = member.previous_epoch,
+                                                        .session_timeout = session_timeout,
+                                                        .rebalance_timeout = session_timeout});
+  }
+}
+
 checkers::GroupStep group_step_of(const coordinator::Step& step) {
   using Kind = checkers::GroupStep::Kind;
   const StepCause& cause = *step.cause;
@@ -60,6 +73,8 @@ checkers::GroupStep group_step_of(const coordinator::Step& step) {
   if (std::ranges::any_of(step.records, ends_protocol)) seen.kind = Kind::loaded;
   if (cause.kind == StepCause::timer) seen.kind = Kind::timer;
   if (cause.kind == StepCause::heartbeat) seen.kind = Kind::accepted_heartbeat;
+  if (cause.kind == StepCause::share_heartbeat && cause.epoch > 0)
+    seen.kind = Kind::accepted_heartbeat;
 
   // Before KIP-447, a transaction did not name the member whose offsets it commits.
   const bool is_anonymous = step.producer_id >= 0 && cause.member_id.empty() && cause.epoch < 0;
@@ -130,10 +145,12 @@ CoordinatorMonitor::CoordinatorMonitor(RunState& state, Broker& broker)
 
 void CoordinatorMonitor::group_stepped(coordinator::Shard& shard, const coordinator::Step& step) {
   if (groups_[shard.partition().id().partition].begins(shard)) {
+    shares_.shard_began(shard, step);
     for (const auto& [id, group] : shard.machine<group::GroupMachine>().groups())
       observe_group(shard, step, id);
   } else if (!step.cause->key.empty()) {
-    observe_group(shard, step, step.cause->key);
+    shares_.group_stepped(shard, step);
+    if (step.cause->kind != StepCause::share_write) observe_group(shard, step, step.cause->key);
   }
 }
 
@@ -146,10 +163,11 @@ void CoordinatorMonitor::observe_group(coordinator::Shard& shard, const coordina
       found == machine.groups().end() ? nullptr : found->second.classic.get();
   const auto* const consumer =
       found == machine.groups().end() ? nullptr : found->second.consumer.get();
+  const auto* const share = found == machine.groups().end() ? nullptr : found->second.share.get();
   const auto is_large = [](const auto* group) {
     return group != nullptr && group->members().size() > watched_members_max;
   };
-  if (is_large(classic) || is_large(consumer)) {
+  if (is_large(classic) || is_large(consumer) || is_large(share)) {
     watches.erase(id);
     return;
   }
@@ -161,6 +179,11 @@ void CoordinatorMonitor::observe_group(coordinator::Shard& shard, const coordina
     describe_group(
         *consumer,
         effective_group_config(broker_.config(), step.image, id).session_timeout_ms * 1ms, seen);
+  if (share != nullptr)
+    describe_group(
+        *share,
+        effective_group_config(broker_.config(), step.image, id).share_session_timeout_ms * 1ms,
+        seen);
   state_.coordinator_states.insert(abstract_state_of(seen));
   state_.report(rule_sets::group_steps,
                 watches.try_emplace(id, id).first->second.observe(std::move(seen)));

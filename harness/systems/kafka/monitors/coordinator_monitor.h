@@ -7,6 +7,7 @@
 #include "checkers/invariants/group_steps.h"
 #include "checkers/invariants/transaction_steps.h"
 #include "harness/systems/kafka/run_state.h"
+#include "harness/systems/kafka/shares/share_monitor.h"
 
 namespace faultline::harness {
 
@@ -34,6 +35,7 @@ class CoordinatorMonitor {
 
   RunState& state_;
   Broker& broker_;
+  ShareMonitor shares_{state_, broker_};
   // The keys are the indexes of the shards' partitions.
   std::map<std::int32_t, Watched<checkers::GroupWatch>> groups_;
   std::map<std::int32_t, Watched<checkers::TransactionalIdWatch>> transactions_;

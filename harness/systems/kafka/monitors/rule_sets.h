@@ -98,6 +98,16 @@ inline constexpr checkers::RuleSet group_steps{
 inline constexpr checkers::RuleSet transaction_steps{
     "steps of transaction coordinators",
     {stale_request_accepted, expired_early, expiry_overdue, illegal_transition}};
+inline constexpr checkers::RuleSet share_locks{
+    "decisions of the leaders of share-partitions",
+    {share_illegal_step, share_lock_time, share_stale_epoch}};
+inline constexpr checkers::RuleSet share_stores{"stored states of share groups",
+                                                {share_stale_epoch, share_store_differs}};
+inline constexpr checkers::RuleSet share_handovers{
+    "share-partitions compared between leader and coordinator",
+    {share_not_stored, share_store_differs, share_stale_epoch}};
+inline constexpr checkers::RuleSet share_assignments{"assignments of share groups",
+                                                     {share_illegal_step}};
 inline constexpr checkers::RuleSet accesses{"users' attempts",
                                             {unauthorized_access, access_denied}};
 inline constexpr checkers::RuleSet deleted_starts{"final reads of partitions with deleted records",
@@ -156,6 +166,10 @@ inline constexpr std::array all{&views,
                                 &broker_sessions,
                                 &group_steps,
                                 &transaction_steps,
+                                &share_locks,
+                                &share_stores,
+                                &share_handovers,
+                                &share_assignments,
                                 &accesses,
                                 &deleted_starts,
                                 &log_starts,

@@ -27,13 +27,14 @@ constexpr Duration step_repeated_after = 25ms;
 constexpr std::string_view for_group_coordinator =
     " OffsetCommit OffsetFetch OffsetDelete TxnOffsetCommit JoinGroup SyncGroup Heartbeat "
     "LeaveGroup DescribeGroups ListGroups"
-    " DeleteGroups ConsumerGroupHeartbeat ConsumerGroupDescribe ";
+    " DeleteGroups ConsumerGroupHeartbeat ConsumerGroupDescribe ShareGroupHeartbeat"
+    " ShareGroupDescribe DescribeShareGroupOffsets AlterShareGroupOffsets DeleteShareGroupOffsets ";
 constexpr std::string_view for_transaction_coordinator =
     " InitProducerId AddPartitionsToTxn AddOffsetsToTxn EndTxn DescribeTransactions "
     "ListTransactions ";
 constexpr std::string_view for_leader =
     " Produce Fetch ListOffsets DeleteRecords OffsetForLeaderEpoch DescribeProducers "
-    "WriteTxnMarkers DescribeLogDirs ";
+    "WriteTxnMarkers DescribeLogDirs ShareFetch ShareAcknowledge ";
 // A stable cluster returns these errors while it is still carrying out an earlier step. The request
 // has had no effect.
 constexpr std::string_view transient_errors =

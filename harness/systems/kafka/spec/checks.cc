@@ -31,7 +31,7 @@ class SpecChecker {
     bool nodes_are_known =
         shape_is_known_ && topics_are_known_ && problems_.each_was_read("topic", "partitions");
     for (const std::string_view kind :
-         {"producer", "consumer", "admin", "group", "pipeline", "program"})
+         {"producer", "consumer", "admin", "group", "pipeline", "share_group", "program"})
       nodes_are_known = nodes_are_known && problems_.each_was_read(kind, "name") &&
                         problems_.each_was_read(kind, "count");
     problems_.nodes_are_unknown = !nodes_are_known;
@@ -43,6 +43,7 @@ class SpecChecker {
     check_clients("consumer", spec_.consumers);
     check_clients("group", spec_.groups);
     check_clients("pipeline", spec_.pipelines);
+    check_clients("share_group", spec_.share_groups);
     if (topics_are_known_) check_groups(scenario_, problems_);
     check_program_brokers(scenario_, problems_);
     check_forbidden();
@@ -79,6 +80,11 @@ class SpecChecker {
       if (!topics.insert(spec_.topics[i].name).second) {
         problems_.add(item_path("topic", i) + ".name", "there is another topic of this name");
       }
+      const bool can_grow =
+          spec_.topics[i].partitions.low > 1 && spec_.liveness.core == CoreKind::all;
+      if (spec_.topics[i].grows_at && !can_grow)
+        problems_.add(item_path("topic", i) + ".grows_at",
+                      "this setting needs two partitions or more, and liveness.core = \"all\"");
     }
 
     std::set<std::string> clients{"broker", "controller"};
@@ -96,6 +102,7 @@ class SpecChecker {
     check("admin", spec_.admins);
     check("group", spec_.groups);
     check("pipeline", spec_.pipelines);
+    check("share_group", spec_.share_groups);
     check("program", spec_.programs);
   }
 

@@ -52,6 +52,16 @@ void check_pipeline(const std::string& path, const Scenario& scenario, const Pip
     problems.add(path + ".to", "the pipeline would read what it writes");
 }
 
+void check_share_group(const std::string& path, const Scenario& scenario, const ShareGroup& group,
+                       Problems& problems) {
+  if (spec_of(scenario).like == Like::kafka_3) problems.add(path, "Kafka 3 has no share groups");
+  check_members(path, scenario, group, problems);
+  if (lock_duration_of(scenario, group) < 1s || lock_duration_of(scenario, group) > 60s)
+    problems.add(path + ".lock_duration", "expected 1s to 60s");
+  if (group.rewind_every && group.reset == StartAt::latest)
+    problems.add(path + ".rewind_every", "this setting needs reset = \"earliest\"");
+}
+
 }  // namespace
 
 void check_groups(const Scenario& scenario, Problems& problems) {
@@ -67,6 +77,9 @@ void check_groups(const Scenario& scenario, Problems& problems) {
   for (std::size_t i = 0; i < spec_of(scenario).pipelines.size(); ++i) {
     check_pipeline(item_path("pipeline", i), scenario, spec_of(scenario).pipelines[i], problems);
   }
+  const std::vector<ShareGroup>& shares = spec_of(scenario).share_groups;
+  for (std::size_t i = 0; i < shares.size(); ++i)
+    check_share_group(item_path("share_group", i), scenario, shares[i], problems);
 }
 
 }  // namespace faultline::harness

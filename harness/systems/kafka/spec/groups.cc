@@ -10,6 +10,7 @@ std::vector<const Members*> groups_of(const Scenario& scenario) {
   std::vector<const Members*> groups;
   for (const Group& group : spec_of(scenario).groups) groups.push_back(&group);
   for (const Pipeline& pipeline : spec_of(scenario).pipelines) groups.push_back(&pipeline);
+  for (const ShareGroup& group : spec_of(scenario).share_groups) groups.push_back(&group);
   return groups;
 }
 

@@ -92,7 +92,30 @@ struct Pipeline : Members {
   bool operator==(const Pipeline&) const = default;
 };
 
-/// Returns the groups, followed by the pipelines.
+/// A share group (KIP-932). It has no use for the protocols, assignors and subsets of Members.
+struct ShareGroup : Members {
+  std::optional<Duration> lock_duration{};
+  std::int64_t delivery_limit = 5;
+  std::int64_t max_locks = 2000;
+  std::int64_t max_bytes = 1 << 20;  // The limit of one fetch.
+  std::int64_t byte_rate = 0;        // The quota of each member in bytes a second, or 0 for none.
+  bool read_committed = true;
+  bool dead_letters = false;
+  Ratio record_limit{1, 2};  // The share of members with that acquire mode.
+  Ratio piggyback{1, 2};     // The share of polls whose acknowledgements wait for the next fetch.
+  // A member accepts a record unless one of these chances applies.
+  Ratio release{1, 10};
+  Ratio reject{1, 20};
+  Ratio renew{1, 20};
+  Ratio late{1, 50};    // The member keeps the record for about as long as its lock lasts.
+  Ratio poison{1, 50};  // Every member releases the record.
+  /// The time after which the members leave, and an operator resets or deletes the offsets.
+  std::optional<Range<Duration>> rewind_every{};
+
+  bool operator==(const ShareGroup&) const = default;
+};
+
+/// Returns the groups, followed by the pipelines and the share groups.
 std::vector<const Members*> groups_of(const Scenario& scenario);
 /// Returns the topics that `members` lists. By default a group reads all topics, and a pipeline
 /// reads the topics that no pipeline writes to.

@@ -82,6 +82,8 @@ void KafkaSystem::vary_workload(const Scenario& profile, Scenario& sampled,
     if (const auto stay = original_of(client, original.groups).stay)
       client.stay = varied_pauses(*stay, 1, random);
   }
+  for (ShareGroup& client : spec.share_groups)
+    client.work = varied_pauses(original_of(client, original.share_groups).work, 2, random);
 
   // A uniform sample almost never has the ends of a range, where most guards are.
   for (const auto& [key, knob] : original.knobs) {

@@ -141,6 +141,7 @@ static void describe(Fields& fields, Topic& topic) {
   fields.add("replication", topic.replication, {.min = 0, .max = 100});
   fields.alias("replication_factor", "replication");
   fields.add("config", topic.config);
+  fields.add("grows_at", topic.grows_at);
 }
 
 static void describe(Fields& fields, Producer& producer) {
@@ -227,6 +228,37 @@ static void describe(Fields& fields, Pipeline& pipeline) {
   fields.add("delivery_timeout", pipeline.delivery_timeout, at_least_one);
 }
 
+static void describe(Fields& fields, ShareGroup& group) {
+  fields.add("name", group.name, required);
+  fields.add("count", group.count, node_count);
+  fields.add("topics", group.topics);
+  fields.add("every", group.every, {.min = 1, .fixed = true});
+  fields.add("work", group.work);
+  fields.add("batch", group.batch, {.min = 1, .max = 10'000});
+  fields.add("stay", group.stay, at_least_one);
+  fields.add("away", group.away, at_least_one);
+  fields.add("session_timeout", group.session_timeout, {.min = 1, .fixed = true});
+  fields.add("heartbeat", group.heartbeat, {.min = 1, .fixed = true});
+  fields.add("reset", group.reset);
+  fields.add("request_timeout", group.request_timeout, at_least_one);
+  fields.add("metadata_max_age", group.metadata_max_age, at_least_one);
+  fields.add("lock_duration", group.lock_duration, {.min = 1, .fixed = true});
+  fields.add("delivery_limit", group.delivery_limit, {.min = 2, .max = 10});
+  fields.add("max_locks", group.max_locks, {.min = 100, .max = 4000});
+  fields.add("max_bytes", group.max_bytes, {.min = 1, .max = 1 << 30});
+  fields.add("byte_rate", group.byte_rate, fixed);
+  fields.add("read_committed", group.read_committed);
+  fields.add("dead_letters", group.dead_letters);
+  fields.add("record_limit", group.record_limit);
+  fields.add("piggyback", group.piggyback);
+  fields.add("release", group.release);
+  fields.add("reject", group.reject);
+  fields.add("renew", group.renew);
+  fields.add("late", group.late);
+  fields.add("poison", group.poison);
+  fields.add("rewind_every", group.rewind_every, at_least_one);
+}
+
 static void describe_requirements(Fields& fields, checkers::Requirements& require) {
   fields.add("min_acknowledged", require.min_acknowledged);
   fields.add("min_records_read", require.min_records_read);
@@ -251,6 +283,7 @@ static void describe(Fields& fields, Checks& checks) {
   fields.add("min_assignments", checks.min_assignments);
   fields.add("min_commits", checks.min_commits);
   fields.add("min_transactions", checks.min_transactions);
+  fields.add("min_accepted", checks.min_accepted);
   fields.add("min_access_attempts", checks.min_access_attempts);
   describe_requirements(fields.table("require"), checks.require);
 }
@@ -274,6 +307,7 @@ void describe(Fields& fields, KafkaSpec& spec) {
   fields.add("admin", spec.admins);
   fields.add("group", spec.groups);
   fields.add("pipeline", spec.pipelines);
+  fields.add("share_group", spec.share_groups);
   fields.add("program", spec.programs);
   fields.add("checks", spec.checks);
 

@@ -102,6 +102,10 @@ class ShortenedTimeouts {
       add_member_timeouts(times);
       add("transaction.timeout.ms", times.transaction, java_clients.transaction);
     }
+    for (const ShareGroup& group : spec_.share_groups) {
+      add("share.session.timeout.ms", times_of(scenario_, group).session, java_clients.session);
+      add("share.record.lock.duration.ms", lock_duration_of(scenario_, group), 30s);
+    }
     return std::move(found_);
   }
 
@@ -187,6 +191,16 @@ ClientTimes times_of(const Scenario& scenario, const Pipeline& pipeline) {
   return times;
 }
 
+ClientTimes times_of(const Scenario& scenario, const ShareGroup& group) {
+  ClientTimes times = member_times(scenario, group);
+  if (is_like_kafka(scenario)) times.heartbeat = group.heartbeat.value_or(5s);
+  return times;
+}
+
+Duration lock_duration_of(const Scenario& scenario, const ShareGroup& group) {
+  return group.lock_duration.value_or(is_like_kafka(scenario) ? 30s : 1s);
+}
+
 CommitMode commit_mode_of(const Scenario& scenario, const Group& group) {
   return group.commit.value_or(is_like_kafka(scenario) ? CommitMode::automatic : CommitMode::after);
 }
@@ -235,6 +249,7 @@ Duration longest_timeouts(const Scenario& scenario) {
   consider(spec.producers);
   consider(spec.groups);
   consider(spec.pipelines);
+  consider(spec.share_groups);
   return server_timeout("broker.session.timeout.ms") + longest;
 }
 

@@ -49,6 +49,8 @@ struct ClientTimes {
 ClientTimes times_of(const Scenario& scenario, const Producer& producer);
 ClientTimes times_of(const Scenario& scenario, const Group& group);
 ClientTimes times_of(const Scenario& scenario, const Pipeline& pipeline);
+ClientTimes times_of(const Scenario& scenario, const ShareGroup& group);
+Duration lock_duration_of(const Scenario& scenario, const ShareGroup& group);
 
 CommitMode commit_mode_of(const Scenario& scenario, const Group& group);
 /// Returns the effective auto.offset.reset, or nullopt if members never reset. It applies when a

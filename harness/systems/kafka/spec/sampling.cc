@@ -64,6 +64,9 @@ class SpecSampler {
     std::erase_if(spec_.groups, [&](const Group& client) {
       return !sampled_.stays(SwarmGroup::clients, "group " + client.name);
     });
+    std::erase_if(spec_.share_groups, [&](const ShareGroup& client) {
+      return !sampled_.stays(SwarmGroup::clients, "share group " + client.name);
+    });
     switch_pipelines();
 
     // Remove the compacted topics that are no longer referenced.
@@ -99,6 +102,7 @@ class SpecSampler {
     };
     return has_transactions(sampled_.scenario, topic) || used_by(spec_.producers) ||
            used_by(spec_.consumers) || used_by(spec_.groups) || used_by(spec_.pipelines) ||
+           used_by(spec_.share_groups) ||
            std::ranges::any_of(sampled_.scenario.faults, targets_it) ||
            std::ranges::any_of(sampled_.scenario.chaos.families,
                                [&](const auto& family) { return targets_it(family.second); });

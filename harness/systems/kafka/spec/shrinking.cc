@@ -82,6 +82,7 @@ Scenario without_clients(Scenario scenario, const std::vector<bool>& out) {
   reduce(spec_of(scenario).admins);
   reduce(spec_of(scenario).groups);
   reduce(spec_of(scenario).pipelines);
+  reduce(spec_of(scenario).share_groups);
   for (Program& program : spec_of(scenario).programs) {
     if (program.role() == Role::client)
       program.count = numbers.staying(program.name, program.count);
@@ -209,7 +210,7 @@ void KafkaSystem::drop_requirements(Scenario& scenario) const {
   spec.checks.min_deletions = spec.checks.min_started_over = spec.checks.min_recreated = 0;
   spec.checks.min_compactions = spec.checks.min_disks_freed = spec.checks.min_assignments = 0;
   spec.checks.min_commits = spec.checks.min_transactions = spec.checks.min_access_attempts = 0;
-  spec.liveness.min_demanded = 0;
+  spec.checks.min_accepted = spec.liveness.min_demanded = 0;
 }
 
 std::vector<std::string> KafkaSystem::needs(const Scenario& scenario) const {
@@ -221,6 +222,7 @@ std::vector<std::string> KafkaSystem::needs(const Scenario& scenario) const {
   add_clients(needs, "admin", spec_of(scenario).admins);
   add_clients(needs, "group member", spec_of(scenario).groups);
   add_clients(needs, "pipeline member", spec_of(scenario).pipelines);
+  add_clients(needs, "share group member", spec_of(scenario).share_groups);
 
   for (const Topic& topic : spec_of(scenario).topics) {
     if (topic.partitions.low > 1) {

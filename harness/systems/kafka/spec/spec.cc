@@ -76,6 +76,7 @@ std::vector<std::string> client_names(const Scenario& scenario) {
   add(spec_of(scenario).admins);
   add(spec_of(scenario).groups);
   add(spec_of(scenario).pipelines);
+  add(spec_of(scenario).share_groups);
   for (const Program& program : spec_of(scenario).programs) {
     if (program.role() == Role::client) add(std::span(&program, 1));
   }

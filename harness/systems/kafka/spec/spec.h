@@ -47,6 +47,8 @@ struct Topic {
   Range<std::int64_t> partitions{1, 1};
   std::int64_t replication = 0;  // The value 0 means one replica per broker, up to three.
   ConfigMap config;
+  /// If set, the topic gets its last partition only at this time of the workload.
+  std::optional<Duration> grows_at{};
 
   bool operator==(const Topic&) const = default;
 };
@@ -163,6 +165,7 @@ struct Checks {
   std::int64_t min_assignments = 0;
   std::int64_t min_commits = 0;       // The minimum number of offset commits.
   std::int64_t min_transactions = 0;  // The minimum number of committed transactions.
+  std::int64_t min_accepted = 0;      // The minimum number of records that share groups accept.
   /// This minimum applies to both allowed and refused attempts.
   std::int64_t min_access_attempts = 0;
   checkers::Requirements require;
@@ -203,6 +206,7 @@ struct KafkaSpec {
   std::vector<Admin> admins;
   std::vector<Group> groups;
   std::vector<Pipeline> pipelines;
+  std::vector<ShareGroup> share_groups;
   std::vector<Program> programs;
   Named<Knob> knobs;
   Checks checks;

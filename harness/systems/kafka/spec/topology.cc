@@ -12,6 +12,7 @@
 #include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/cluster/leader_observer.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
+#include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/system.h"
 #include "harness/systems/kafka/workloads/end_reader.h"
@@ -136,7 +137,8 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
       .internal = spec_of(scenario).cluster.dedicated_controllers.low ? voters : NodeNames(),
       .own_faults = {FaultKind::stop, FaultKind::rename_host},
       .files = server_files(scenario),
-      .observers = {std::string(end_reader_name), std::string(leader_observer_name)}};
+      .observers = {std::string(end_reader_name), std::string(leader_observer_name),
+                    std::string(share_observer_name)}};
 
   if (is_cluster(scenario)) {
     topology.own_faults.insert(

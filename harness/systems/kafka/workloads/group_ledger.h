@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/time.h"
 #include "base/topic_partition.h"
 #include "harness/systems/kafka/liveness/liveness_failure.h"
 
@@ -32,6 +33,13 @@ struct MemberLife {
   std::function<void()> close_transaction;
 };
 
+/// What the members of a share group and their operator tell each other (shares/share_load.h).
+struct ShareLedger {
+  bool must_be_empty = false;  // The operator wants to rewind the group.
+  bool is_drained = false;
+  Time delivered_at{};  // When a member last received a record.
+};
+
 /// The variant of no-progress in which a group has not committed the expected offsets.
 inline constexpr std::string_view group_behind = "group-behind";
 
@@ -49,6 +57,12 @@ struct GroupLedger {
                   "; the last error was: " + (error == last_errors.end() ? "none" : error->second),
               partition};
     }
+    for (const auto& [group, share] : shares) {
+      if (!are_shares_draining || share.is_drained) continue;
+      const auto error = last_errors.find(group);
+      return {"share-drain", "share group " + group + " had not drained; the last error was: " +
+                                 (error == last_errors.end() ? "none" : error->second)};
+    }
     return {};
   }
 
@@ -58,10 +72,13 @@ struct GroupLedger {
   /// Each entry is (group, partition).
   std::set<std::pair<std::string, TopicPartition>> ever_committed;
   std::map<std::string, std::string> last_errors;  // The last error of each group.
+  std::map<std::string, ShareLedger> shares;
+  bool are_shares_draining = false;
   // Counts of the operations that succeeded before healing.
   std::uint64_t assignments = 0;
   std::uint64_t commits = 0;
   std::uint64_t transactions = 0;
+  std::uint64_t accepted = 0;
 };
 
 }  // namespace faultline::harness

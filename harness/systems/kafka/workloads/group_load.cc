@@ -127,6 +127,7 @@ void run_group_member(Env& env, RunState& state, const Group& spec, MemberLife& 
 
 void demand_progress_of_groups(RunState& state) {
   for (const Members* group : groups_of(state.scenario)) {
+    if (state.groups.shares.contains(group->name)) continue;
     for (const TopicPartition& partition :
          state.partitions_of(topics_read_by(state.scenario, *group))) {
       const auto& acknowledged = state.acknowledged[partition];

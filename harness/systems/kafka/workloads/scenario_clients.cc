@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/systems/kafka/linearizability.h"
+#include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/workloads/admin_load.h"
 #include "harness/systems/kafka/workloads/consumer_load.h"
@@ -73,6 +74,13 @@ ScenarioClients::ScenarioClients(RunState& state) : state_(state), run_(state.ru
   }
   for (const Group& spec : state.spec.groups) add_members(spec, run_group_member);
   for (const Pipeline& spec : state.spec.pipelines) add_members(spec, run_pipeline_member);
+  first_share_member_ = clients_.size();
+  for (const ShareGroup& spec : state.spec.share_groups) add_members(spec, run_share_member);
+  if (!state.spec.share_groups.empty()) {
+    add_share_groups(state);
+    share_observer_ = run_.add_node(std::string(share_observer_name),
+                                    [this](Env& env) { run_share_observer(env, state_); });
+  }
 
   setup_ = run_.add_node("setup", [this](Env& env) { run_setup(env, state_, topics_exist_); });
   reader_ = run_.add_node("final-reader", [this, number = senders_++](Env& env) {
@@ -88,6 +96,7 @@ ScenarioClients::ScenarioClients(RunState& state) : state_(state), run_(state.ru
 
 void ScenarioClients::start() {
   if (end_reader_node_ != sim::no_node) run_.world.restart(end_reader_node_, Duration{});
+  if (share_observer_ != sim::no_node) run_.world.restart(share_observer_, Duration{});
 }
 
 bool ScenarioClients::create_topics() {
@@ -111,21 +120,35 @@ void ScenarioClients::stop() {
   demand_progress_of_groups(state_);
 }
 
+bool ScenarioClients::have_ended(std::size_t clients) const {
+  for (std::size_t i = 0; i < clients; ++i) {
+    if (run_.world.is_running(clients_[i].node)) return false;
+  }
+  return true;
+}
+
+// This follows the final reads, because only then no record and no transaction is on its way.
+bool ScenarioClients::drain_share_groups() {
+  if (share_observer_ == sim::no_node) return true;
+  state_.groups.are_shares_draining = true;
+  Duration longest{};
+  for (const ShareGroup& spec : state_.spec.share_groups)
+    longest = std::max(longest, drain_timeout(run_.scenario, spec));
+  return run_.wait_until([this] { return have_ended(clients_.size()); },
+                         after(state_.now(), longest + catch_up_bound(run_.scenario)));
+}
+
 bool ScenarioClients::finish(Time deadline) {
-  const auto is_running = [this](const Client& client) {
-    return run_.world.is_running(client.node);
-  };
   // Clients that were down now start, see that the workload is over, and exit.
   run_.world.run_for(start_time);
-  have_finished_ =
-      run_.wait_until([&] { return std::ranges::none_of(clients_, is_running); }, deadline);
+  have_finished_ = run_.wait_until([&] { return have_ended(first_share_member_); }, deadline);
   if (!have_finished_) return false;
 
   run_.events.add_phase(
       "phase.prove",
       "the clients have finished: each partition must take a write and be read to its end");
   run_.world.restart(reader_, Duration{});
-  return run_.wait_until([this] { return reads_.done; }, deadline);
+  return run_.wait_until([this] { return reads_.done; }, deadline) && drain_share_groups();
 }
 
 }  // namespace faultline::harness

@@ -21,15 +21,15 @@ class ScenarioClients {
   /// Runs the world. Returns: whether the topics were made in time.
   bool create_topics();
   void create_topics_again(Duration delay);
-  /// Starts the end reader. The harness starts the scenario's own clients.
+  /// Starts the observers. The harness starts the scenario's own clients.
   void start();
   /// Records whether any client has sent or read a record so far. This excludes the final reader,
   /// which runs later in a fault-free cluster.
   void note_end_of_workload();
   /// Lets the clients finish their current operations. From now on, groups must make progress.
   void stop();
-  /// Runs the world until the clients have ended and the final reads are made. Returns: whether
-  /// both happened in time.
+  /// Runs the world until the clients have ended, the final reads are made, and the share groups
+  /// have drained. Returns: whether all of that happened in time.
   bool finish(Time deadline);
 
   /// Returns how many sender ids have been allocated (record_number.h).
@@ -52,6 +52,8 @@ class ScenarioClients {
   void add_group(const std::string& name, std::int64_t count, MakeProgram make_program);
   template <class Kind>
   void add_members(const Kind& spec, void (*program)(Env&, RunState&, const Kind&, MemberLife&));
+  bool have_ended(std::size_t clients) const;
+  bool drain_share_groups();
 
   // These members never change.
   RunState& state_;
@@ -60,6 +62,8 @@ class ScenarioClients {
   sim::NodeId setup_ = sim::no_node;
   sim::NodeId reader_ = sim::no_node;
   sim::NodeId end_reader_node_ = sim::no_node;
+  sim::NodeId share_observer_ = sim::no_node;
+  std::size_t first_share_member_ = 0;  // An index of clients_.
   // These members change, and exist only in memory.
   EndReader end_reader_{state_};
   std::deque<Client> clients_;

@@ -11,6 +11,7 @@
 #include "broker/client/producer/producer.h"
 #include "harness/run/run.h"
 #include "harness/systems/kafka/monitors/served_log.h"
+#include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/topics/retained_topics.h"
 #include "harness/systems/kafka/workloads/final_checks.h"
@@ -282,7 +283,7 @@ class FinalReader {
 client::NewTopic new_topic(const Scenario& scenario, const Topic& topic) {
   client::NewTopic wanted{
       .name = topic.name,
-      .partitions = static_cast<std::int32_t>(topic.partitions.high),
+      .partitions = static_cast<std::int32_t>(topic.partitions.high - (topic.grows_at ? 1 : 0)),
       .replication_factor = static_cast<std::int16_t>(replication_of(scenario, topic)),
       .configs = {}};
   for (const auto& [key, value] : topic.config) wanted.configs[key] = value.text;
@@ -313,6 +314,43 @@ bool retry_until_done(Env& env, RunState& state, const AdminRequest& wish, Ask a
   }
 }
 
+bool set_up_share_group(Env& env, RunState& state, client::Admin& admin, const ShareGroup& group) {
+  const AdminRequest wish{"setup", "set up " + group.name,
+                          protocol::ErrorCode::topic_already_exists};
+  if (group.dead_letters) {
+    client::NewTopic wanted =
+        new_topic(state.scenario, {.name = dead_letter_topic(group), .config = {}});
+    wanted.configs = {{"errors.deadletterqueue.group.enable", "true"},
+                      {"retention.ms", "-1"},
+                      {"retention.bytes", "-1"}};
+    state.made_topics[wanted.name] = wanted.configs;
+    if (!retry_until_done(env, state, wish,
+                          [&](Time deadline) { return admin.create_topic(wanted, deadline); }))
+      return false;
+  }
+  return retry_until_done(env, state, wish, [&](Time deadline) {
+    return configure_share_group(env, state, group, deadline);
+  });
+}
+
+void grow_topic(Env& env, RunState& state, client::Admin& admin, const Topic& topic) {
+  const auto is_due = [&] {
+    return state.run.began() != Time{} && state.now() >= after(state.run.began(), *topic.grows_at);
+  };
+  while (!state.stopping && !is_due()) {
+    if (!sleep_until(after(env.clock.now(), between_attempts))) return;
+  }
+
+  const auto total = static_cast<std::int32_t>(topic.partitions.high);
+  note_added_partition(state, {topic.name, total - 1});
+  const AdminRequest wish{"setup", "add a partition to " + topic.name,
+                          protocol::ErrorCode::invalid_partitions,
+                          protocol::ErrorCode::invalid_replication_factor};
+  retry_until_done(env, state, wish, [&](Time deadline) {
+    return admin.create_partitions(topic.name, total, deadline);
+  });
+}
+
 }  // namespace
 
 void run_setup(Env& env, RunState& state, bool& done) {
@@ -329,7 +367,16 @@ void run_setup(Env& env, RunState& state, bool& done) {
       state.settings.ended(setting, SettingChanges::Outcome::confirmed, env.clock.now());
     }
   }
+  for (const ShareGroup& group : state.spec.share_groups) {
+    if (!set_up_share_group(env, state, admin, group)) return;
+  }
   done = true;
+
+  TaskGroup growing(env.tasks);
+  for (const Topic& topic : state.spec.topics) {
+    if (topic.grows_at) growing.spawn("setup.grow", [&] { grow_topic(env, state, admin, topic); });
+  }
+  growing.join();
 }
 
 void remake_topic(Env& env, RunState& state, client::Admin& admin, const std::string& node,

@@ -1,0 +1,241 @@
+// The operator of the share groups. It watches leaders and lags, rewinds groups, ends their drains,
+// and reads their dead letters.
+#include <algorithm>
+#include <charconv>
+
+#include "broker/client/admin/admin_groups.h"
+#include "broker/client/consumer/consumer.h"
+#include "harness/systems/kafka/cluster/cluster_plan.h"
+#include "harness/systems/kafka/shares/share_load.h"
+#include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/workloads/payload.h"
+#include "harness/systems/kafka/workloads/setup_load.h"
+
+namespace faultline::harness {
+namespace {
+
+constexpr Duration share_view_interval = 200ms;
+constexpr Duration share_progress_interval = 500ms;
+constexpr int rewind_attempts = 12;
+
+client::ClusterConfig share_observer_config(const RunState& state) {
+  return state.cluster_config(std::string(share_observer_name), own_request_timeout);
+}
+
+void watch_leaders_at(Env& env, RunState& state, const std::string& broker) {
+  client::Cluster cluster(env, share_observer_config(state), broker);
+  const std::int32_t id = server_id(broker);
+  cluster.add_broker(id, {broker, broker_port});
+  protocol::MetadataRequest request;
+  request.allow_auto_topic_creation = false;
+  request.topics.emplace();
+  for (const Topic& topic : state.spec.topics) request.topics->push_back({{}, topic.name});
+
+  do {
+    const Time sent = state.now();
+    const auto response = cluster.call(id, request, {});
+    if (!response) continue;
+    for (const auto& topic : response->topics) {
+      for (const auto& said : topic.partitions) {
+        const auto partition =
+            state.history_partition({topic.name.value_or(""), said.partition_index});
+        state.recorder.shares().add_view(
+            {partition, id, said.leader_id, said.leader_epoch, sent, state.now()});
+      }
+    }
+  } while (sleep_until(after(env.clock.now(), share_view_interval)));
+}
+
+std::string_view dead_letter_header(const client::ConsumerRecord& record, const std::string& name) {
+  for (const client::Header& header : record.headers) {
+    if (header.key == "__dlq.errors." + name) return client::text_of(header.value);
+  }
+  return "";
+}
+
+// Returns -1 if the header is missing or is no number.
+std::int32_t dead_letter_number(const client::ConsumerRecord& record, const std::string& name) {
+  const std::string_view text = dead_letter_header(record, name);
+  std::int32_t number = -1;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return number;
+}
+
+class ShareGroupOperator {
+ public:
+  ShareGroupOperator(Env& env, RunState& state, const ShareGroup& spec)
+      : env_(env),
+        state_(state),
+        spec_(spec),
+        partitions_(state.partitions_of(spec.topics)),
+        ledger_(state.groups.shares.at(spec.name)),
+        random_(state.client_source(spec.name).stream("rewind")),
+        admin_(env, without_retries(share_observer_config(state)), spec.name) {}
+
+  Result<> run() {
+    for (Time rewind_at = next_rewind(); !state_.groups.are_shares_draining;) {
+      record_progress();
+      TRY(sleep_until(within(share_progress_interval)));
+      if (env_.clock.now() < rewind_at) continue;
+      TRY(rewind());
+      rewind_at = next_rewind();
+    }
+
+    ledger_.delivered_at = state_.now();
+    const Duration timeout = drain_timeout(state_.scenario, spec_);
+    while (!record_progress() && state_.now() < after(ledger_.delivered_at, timeout))
+      TRY(sleep_until(within(share_view_interval)));
+    // The response to the last acknowledgement may wait in a fetch.
+    TRY(sleep_until(within(2 * share_fetch_wait)));
+    history_of(state_, spec_).drained_at = state_.now();
+    record_progress();
+
+    while (spec_.dead_letters && !succeeded(read_dead_letters()))
+      TRY(sleep_until(within(share_view_interval)));
+    ledger_.is_drained = true;
+    return {};
+  }
+
+ private:
+  // The history needs each attempt. A call gives up if its next attempt would be too late.
+  static client::ClusterConfig without_retries(client::ClusterConfig config) {
+    config.retry = {1h, 1h};
+    return config;
+  }
+
+  Time within(Duration time) const { return after(env_.clock.now(), time); }
+
+  Time next_rewind() {
+    const std::optional<Range<Duration>>& every = spec_.rewind_every;
+    return every ? within(random_.between(every->low, every->high)) : no_deadline;
+  }
+
+  bool succeeded(const client::ClientResult<>& result) {
+    if (result) return true;
+    state_.check_error(std::string(share_observer_name), result.error());
+    state_.groups.last_errors[spec_.name] = to_string(result.error());
+    return false;
+  }
+
+  // Returns whether no partition has a lag.
+  bool record_progress() {
+    const Time sent = state_.now();
+    const auto offsets =
+        client::GroupAdmin(admin_).share_offsets(spec_.name, within(own_request_timeout));
+    if (!offsets) return succeeded(offsets.error());
+
+    checkers::ShareGroupHistory& history = history_of(state_, spec_);
+    std::size_t finished = 0;
+    for (const auto& [partition, said] : *offsets) {
+      if (said.error != protocol::ErrorCode::none) continue;
+      const checkers::PartitionIndex id = state_.history_partition(partition);
+      history.progress.push_back({id, said.start_offset, said.lag, sent, state_.now()});
+      if (said.start_offset < 0) continue;
+      note_share_start(history, id, said.start_offset);
+      starts_[partition] = said.start_offset;
+      if (said.lag == 0) ++finished;
+    }
+    return finished == partitions_.size();
+  }
+
+  // The first attempts meet members, and the coordinator has to refuse them.
+  Result<> rewind() {
+    for (int i = 0; i < rewind_attempts && !state_.stopping && !try_to_rewind(); ++i) {
+      ledger_.must_be_empty = true;
+      TRY(sleep_until(within(share_view_interval)));
+    }
+    ledger_.must_be_empty = false;
+    return {};
+  }
+
+  // Moves the start of one partition back, or deletes the offsets of one topic or the whole group.
+  bool try_to_rewind() {
+    client::GroupAdmin groups(admin_);
+    const TopicPartition& chosen = random_.pick(std::span<const TopicPartition>(partitions_));
+    const Time sent = state_.now();
+    const Time deadline = within(own_request_timeout);
+    std::vector<TopicPartition> affected{chosen};
+    std::int64_t offset = 0;
+    client::ClientResult<> result;
+    if (random_.chance({1, 2})) {
+      offset = random_.between(std::int64_t{0}, starts_[chosen]);
+      result = groups.set_share_offsets(spec_.name, {{chosen, offset}}, deadline);
+    } else if (random_.chance({1, 2})) {
+      affected = state_.partitions_of({chosen.topic});
+      result = groups.remove_share_offsets(spec_.name, {chosen.topic}, deadline);
+    } else {
+      affected = partitions_;
+      result = groups.remove(spec_.name, deadline);
+    }
+
+    for (const TopicPartition& partition : affected) {
+      history_of(state_, spec_)
+          .resets.push_back({state_.history_partition(partition), offset, history_outcome(result),
+                             sent, state_.now()});
+    }
+    return succeeded(result);
+  }
+
+  client::ClientResult<> read_dead_letters() {
+    client::ConsumerConfig config;
+    config.cluster = share_observer_config(state_);
+    client::Consumer consumer(env_, config, "dead letters of " + spec_.name);
+    const TopicPartition partition{dead_letter_topic(spec_), 0};
+    const auto ends = TRY(consumer.end_offsets({partition}, within(own_request_timeout)));
+    consumer.assign({partition});
+    consumer.seek(partition, client::Position::earliest());
+
+    std::vector<checkers::ShareDeadLetter> letters;
+    while (consumer.position(partition).value_or(0) < ends.at(partition)) {
+      const client::Polled polled = TRY(consumer.poll(share_fetch_wait));
+      if (!polled.errors.empty()) return polled.errors.front().error;
+      for (const client::ConsumerRecord& record : polled.records)
+        letters.push_back(letter_of(record));
+    }
+    history_of(state_, spec_).dead_letters = std::move(letters);
+    history_of(state_, spec_).has_all_dead_letters = true;
+    return {};
+  }
+
+  checkers::ShareDeadLetter letter_of(const client::ConsumerRecord& record) {
+    const TopicPartition source{std::string(dead_letter_header(record, "topic")),
+                                dead_letter_number(record, "partition")};
+    checkers::ShareDeadLetter letter{.partition = state_.history_partition(source),
+                                     .offset = dead_letter_number(record, "offset"),
+                                     .count = dead_letter_number(record, "delivery.count"),
+                                     .read_at = state_.now()};
+    if (record.value) {
+      const Bytes copy = record.value->bytes();
+      letter.value = read_payload(copy).value_or(number_of_garbage(copy));
+    }
+    return letter;
+  }
+
+  // These members never change.
+  Env& env_;
+  RunState& state_;
+  const ShareGroup& spec_;
+  const std::vector<TopicPartition> partitions_;
+  ShareLedger& ledger_;
+  // These members change, and exist only in memory.
+  RandomStream random_;
+  client::Admin admin_;
+  client::Offsets starts_;  // The start offsets that were reported last.
+};
+
+}  // namespace
+
+void run_share_observer(Env& env, RunState& state) {
+  TaskGroup watchers(env.tasks);
+  for (const std::string& broker : broker_names(state.scenario))
+    watchers.spawn("share.leaders", [&, broker] { watch_leaders_at(env, state, broker); });
+
+  TaskGroup operators(env.tasks);
+  for (const ShareGroup& spec : state.spec.share_groups) {
+    operators.spawn("share.operator",
+                    [&] { std::ignore = ShareGroupOperator(env, state, spec).run(); });
+  }
+  operators.join();
+}
+
+}  // namespace faultline::harness

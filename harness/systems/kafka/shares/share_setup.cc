@@ -1,0 +1,122 @@
+// Gives the settings of each [[share_group]] to the brokers and to the checker.
+#include <algorithm>
+
+#include "broker/client/admin/admin_quotas.h"
+#include "harness/systems/kafka/shares/share_load.h"
+#include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/workloads/setup_load.h"
+
+namespace faultline::harness {
+namespace {
+
+// A group that starts at the end may skip any record until note_share_start() has been called.
+constexpr std::int64_t unknown_share_start = INT32_MAX;
+
+std::int32_t shortest_timer_percent(const Scenario& scenario) {
+  std::int64_t ppm = 100'000;
+  for (const FaultSpec& fault : scenario.faults) {
+    if (fault.kind == FaultKind::clock_drift) ppm = std::max(ppm, fault.ppm->high);
+  }
+  return static_cast<std::int32_t>(100'000'000 / (1'000'000 + ppm));
+}
+
+std::vector<client::ConfigChange> share_settings(const Scenario& scenario, const ShareGroup& spec) {
+  std::vector<client::ConfigChange> changes;
+  const auto set = [&](const char* name, const std::string& value) {
+    changes.push_back({.name = name, .value = value});
+  };
+  const ClientTimes times = times_of(scenario, spec);
+  set("share.session.timeout.ms", std::to_string(times.session / 1ms));
+  set("share.heartbeat.interval.ms", std::to_string(times.heartbeat / 1ms));
+  set("share.record.lock.duration.ms", std::to_string(lock_duration_of(scenario, spec) / 1ms));
+  set("share.delivery.count.limit", std::to_string(spec.delivery_limit));
+  set("share.partition.max.record.locks", std::to_string(spec.max_locks));
+  set("share.auto.offset.reset", spec.reset == StartAt::latest ? "latest" : "earliest");
+  set("share.isolation.level", spec.read_committed ? "read_committed" : "read_uncommitted");
+  if (!spec.dead_letters) return changes;
+  set("errors.deadletterqueue.topic.name", dead_letter_topic(spec));
+  set("errors.deadletterqueue.copy.record.enable", "true");
+  return changes;
+}
+
+}  // namespace
+
+void add_share_groups(RunState& state) {
+  const bool is_external = !state.served_logs;
+  checkers::ShareHistory& shares = state.recorder.shares();
+  shares.view_lag = is_external ? 1000ms : 100ms;
+  shares.timer_percent = shortest_timer_percent(state.scenario);
+  for (const ShareGroup& spec : state.spec.share_groups) {
+    state.groups.shares[spec.name] = {};
+    checkers::ShareGroupHistory& group = shares.groups.emplace_back();
+    group.name = spec.name;
+    group.lock_duration = lock_duration_of(state.scenario, spec);
+    group.delivery_limit = static_cast<std::int32_t>(spec.delivery_limit);
+    group.read_committed = spec.read_committed;
+    group.promises_dead_letters =
+        spec.dead_letters && !is_external && !is_like_kafka(state.scenario);
+    group.request_linger = share_fetch_wait + (is_external ? 5s : 1s);
+    const std::int64_t from = spec.reset == StartAt::latest ? unknown_share_start : 0;
+    for (const TopicPartition& partition : state.partitions_of(spec.topics))
+      group.partitions.push_back({state.history_partition(partition), from});
+  }
+}
+
+checkers::ShareGroupHistory& history_of(RunState& state, const ShareGroup& spec) {
+  return state.recorder.shares().groups.at(
+      static_cast<std::size_t>(&spec - state.spec.share_groups.data()));
+}
+
+client::ClientResult<> configure_share_group(Env& env, RunState& state, const ShareGroup& spec,
+                                             Time deadline) {
+  const client::ConfigResource group{client::ResourceType::group, spec.name};
+  const std::vector<client::ConfigChange> changes = share_settings(state.scenario, spec);
+  client::ClusterConfig config = state.cluster_config("setup", own_request_timeout);
+  client::Admin writer(env, config);
+  for (std::int64_t i = 0; spec.byte_rate > 0 && i < spec.count; ++i) {
+    const protocol::AlterClientQuotasRequest::Entry quota{
+        {{"client-id", spec.name + "-" + std::to_string(i)}},
+        {{"consumer_byte_rate", static_cast<double>(spec.byte_rate), false}}};
+    TRY(client::QuotaAdmin(writer).alter(quota, deadline));
+  }
+  TRY(writer.change_configs(group, changes, deadline));
+
+  for (const Endpoint& broker : std::exchange(config.bootstrap, {})) {
+    config.bootstrap = {broker};
+    client::Admin admin(env, config);
+    std::size_t known = 0;
+    const auto entries = TRY(admin.describe_configs(group, deadline));
+    for (const client::ConfigEntry& entry : entries) {
+      for (const client::ConfigChange& change : changes)
+        known += change.name == entry.name && change.value == entry.value ? 1 : 0;
+    }
+    if (known < changes.size()) return Error(Errc::timed_out, "a broker has older settings");
+  }
+  return {};
+}
+
+void note_share_start(checkers::ShareGroupHistory& history, checkers::PartitionIndex partition,
+                      std::int64_t offset) {
+  for (checkers::ShareSubscription& subscribed : history.partitions) {
+    if (subscribed.partition == partition) subscribed.from = std::min(subscribed.from, offset);
+  }
+}
+
+void note_added_partition(RunState& state, const TopicPartition& partition) {
+  const checkers::PartitionIndex first = state.history_partition({partition.topic, 0});
+  for (checkers::ShareGroupHistory& group : state.recorder.shares().groups) {
+    for (const checkers::ShareSubscription& subscribed : group.partitions) {
+      if (subscribed.partition == first && subscribed.from != unknown_share_start)
+        note_share_start(group, state.history_partition(partition), 0);
+    }
+  }
+}
+
+// A dead member keeps its partitions until its session has ended, and its records until their
+// locks have expired.
+Duration drain_timeout(const Scenario& scenario, const ShareGroup& spec) {
+  const ClientTimes times = times_of(scenario, spec);
+  return times.session + times.request + 2 * lock_duration_of(scenario, spec) + 10s;
+}
+
+}  // namespace faultline::harness
