@@ -81,14 +81,25 @@ void add_dead_letters(const TracedApp& application, DeadLetters which, FailedInp
   failed.dead_letters += dead_letters.size();
 }
 
+void add_exhausted(const InputTrace& trace, FailedInputs& failed) {
+  for (const FedRecord& record : trace.input) {
+    if (!record.is_exhausted) continue;
+    ++failed.exhausted;
+    for (const std::size_t input : record.inputs)
+      failed.inputs.try_emplace(input, Excuse::exhausted);
+  }
+}
+
 FailedInputs collect_failed(std::span<const TracedApp> applications, std::size_t index,
                             DeadLetters which) {
   const Expectation& expectation = applications[index].expectation;
   if (expectation.is_baseline()) return {};
 
   FailedInputs failed;
-  for (const std::size_t upstream : expectation.upstream)
+  for (const std::size_t upstream : expectation.upstream) {
     add_dead_letters(applications[upstream], which, failed);
+    add_exhausted(applications[upstream].trace, failed);
+  }
   for (const std::size_t input : failed_requests_of(applications)) {
     failed.inputs.insert_or_assign(input, Excuse::failed_request);
     ++failed.unconfirmed;
@@ -155,6 +166,7 @@ class Excuser {
       return std::nullopt;
     const OutputRecord& record = *one.expected;
     Excuse excuse = failed_.dead_letters > 0 ? Excuse::dead_letter : Excuse::failed_request;
+    if (failed_.exhausted == failed_.count()) excuse = Excuse::exhausted;
     if (!failed_.undeclared.empty()) excuse = Excuse::undeclared_dead_letter;
 
     if (!record.inputs.empty()) {

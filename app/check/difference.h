@@ -22,11 +22,12 @@ struct FailedInputs {
   std::size_t unconfirmed = 0;   // The requests that did not succeed and reached no output.
   std::size_t dead_letters = 0;  // The number of dead letters that the baseline does not have.
   std::size_t dead_letters_without_id = 0;
+  std::size_t exhausted = 0;  // See FedRecord::is_exhausted.
   /// The outputs that are empty in the baseline and have records now, but are not declared as
   /// dead-letter outputs. Their inputs are in `inputs` too.
   std::set<std::string> undeclared;
 
-  std::size_t count() const { return unconfirmed + dead_letters; }
+  std::size_t count() const { return unconfirmed + dead_letters + exhausted; }
 };
 
 /// Collects those of the application at `index`, and of the ones upstream of it.

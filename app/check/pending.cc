@@ -175,7 +175,8 @@ std::optional<Pending> pending(const AppTrace& trace, const Expectation& expecta
   const WaitLimits& limits = expectation.limits;
   const Time stalled_at = stall_deadline(trace, limits);
   // Time does not heal a bad record, and each start of a program is costly.
-  const bool is_crash_final = expectation.is_baseline() || trace.disturbance.bad_input;
+  const bool is_crash_final =
+      expectation.is_baseline() || (trace.disturbance.bad_input && !trace.client.skips_bad_record);
   if ((!has_all_output || trace.disturbance.bad_input) && is_crashing(trace, expectation, now))
     return Pending{Reason::crashing, is_crash_final ? now : stalled_at};
   if (expectation.is_baseline() && trace.requests.failed_in_row >= failed_requests_max)

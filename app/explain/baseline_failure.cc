@@ -48,7 +48,7 @@ std::string evidence_and_advice(const WireTrace& seen, const std::string& words,
 /// Returns sentences on what Faultline itself has refused, defaulted or replaced. Each sentence
 /// starts with a space.
 std::string interference_in(const WireTrace& seen) {
-  const auto& [unsupported, responses, unreadable, variables] = seen.interference;
+  const auto& [unsupported, responses, unreadable, variables, settings] = seen.interference;
   std::string text;
   if (!unsupported.empty())
     text += fmt::format(" Upgrade the client, or let it negotiate its versions, because {}.",

@@ -41,7 +41,7 @@ std::span<const CauseRow> cause_table() {
       {loss, "commit-outside", "committed+final+offset-transactional* / written+transactional",
        ack_outside_transaction,
        "it {0} outside of a transaction, and no transaction with {it} was committed"},
-      {loss, "abort", "received+final !committed =aborted*", no_rewind,
+      {loss, "abort", "received+final-locked !committed =aborted*", no_rewind,
        "it aborted its transaction after it had fetched {it}, and did not read the input again"},
 
       // Its input was a request.
@@ -125,6 +125,10 @@ std::span<const CauseRow> cause_table() {
        transient_input, "it {0}, and {it} was gone after its connection had closed"},
       {loss, "transient-message", "restarted+of_input dropped+final+transient", transient_input,
        "{it} was enqueued as a transient message, and was gone after {0}"},
+      {loss, "bad-record-attempts", "bad_record dropped+final+at_limit+locked",
+       lost_with_bad_record, "{rest}. The only fault was {0}"},
+      {loss, "attempts-used-up", "received dropped+final+at_limit+locked", delivery_limit,
+       "it {0} {n0} without accepting it, and its group has {1}"},
       {loss, "delivery-limit", "received dropped+final+at_limit", delivery_limit,
        "it received {it} {n0} without an ack, and its consumer has {1}"},
       {loss, "dropped", "received dropped+final", none,
@@ -177,6 +181,8 @@ std::span<const CauseRow> cause_table() {
        "again"},
       {duplicate, "ended-before-ack", "any+first_copy* =ended received-offset any+second_copy",
        repeated_write, "it wrote {it}, and {1} before its ack; so the message was delivered again"},
+      {duplicate, "lock-lost", "returned+locked received any+second_copy", repeated_write,
+       "it wrote {it}, but {0} before its ack; so the message was delivered again"},
       {duplicate, "channel-lost", "returned received any+second_copy", repeated_write,
        "it wrote {it}, and lost its channel before its ack; so the message was delivered again"},
       {duplicate, "ack-late", "received-offset-request received any+second_copy", repeated_write,

@@ -149,6 +149,8 @@ class VerdictReporter {
 
     count({"program_starts", "starts of the program", seen_.starts.size()});
     add(counts.dead_letters, {"dead_letters", "dead letters", verdict_.failed.dead_letters}, false);
+    add(counts.exhausted,
+        {"records_exhausted", "exhausted by faults", difference_.count(Excuse::exhausted)}, false);
     if (!program_.reads.empty())
       add(counts.failed_requests,
           {"requests_failed", "failed requests", verdict_.failed.unconfirmed}, false);
@@ -509,6 +511,9 @@ AppRunResult report_verdicts(Run& run, std::span<const TracedApp> applications) 
     const std::string where = "in " + expectation.program.name + ", ";
     if (trace.client.is_stopped_by_library)
       excuse_unfinished_work(verdict, *any.system, where + std::string(trace.client.library_bug));
+    if (std::ranges::any_of(trace.input, &FedRecord::is_exhausted))
+      excuse_unfinished_work(verdict, *any.system,
+                             where + "the faults have used up the attempts of a record");
     if (expectation.program.input_flows &&
         std::cmp_greater_equal(run.faults_begun(), trace.client.deliveries_max))
       excuse_unfinished_work(verdict, *any.system,

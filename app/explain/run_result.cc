@@ -22,7 +22,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FailureId, rule, service, check, assertion, m
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppFinding, rule, impact, cause, mistake, application, fix,
                                    error_line, check, groups, ids)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RecordCounts, expected, lost, duplicated, wrong, reordered,
-                                   dead_letters, failed_requests)
+                                   dead_letters, failed_requests, exhausted)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppRunResult, outcome, severity, findings, counts, warnings,
                                    doubts, needs_option, has_settled, has_stalled_until_healing,
                                    is_partial, excuses, has_changed_value, behaviours,

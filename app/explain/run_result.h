@@ -39,6 +39,7 @@ struct RecordCounts {
   std::uint64_t reordered = 0;
   std::uint64_t dead_letters = 0;
   std::uint64_t failed_requests = 0;
+  std::uint64_t exhausted = 0;  // The records with Excuse::exhausted.
 };
 
 struct AppRunResult {

@@ -31,6 +31,7 @@ enum class Trait : std::uint8_t {
   request,      // It came as a request, and not from a broker.
   offset,       // A commit covers all earlier input.
   queued,       // A queue has it, and each message gets an ack of its own.
+  locked,       // The server locks it for one reader for some time, and counts the attempts.
   forgotten,    // The server forgets the message as it delivers it.
   by_position,  // The program keeps its own position in a stream.
   by_script,

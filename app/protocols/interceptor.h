@@ -173,7 +173,8 @@ class Interceptor {
   std::int64_t retries_ = 0;
 
  public:
-  /// The fibers of LateStream. They come last, because they use the other members until they end.
+  /// The fibers of LateStream and of the proxies. They come last, because they use the other
+  /// members until they end.
   TaskGroup deliveries{env.tasks};
 };
 

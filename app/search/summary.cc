@@ -11,8 +11,8 @@ namespace faultline::harness {
 namespace {
 
 void raise(RecordCounts& most, const RecordCounts& counts) {
-  for (const auto count :
-       {&RecordCounts::duplicated, &RecordCounts::dead_letters, &RecordCounts::failed_requests})
+  for (const auto count : {&RecordCounts::duplicated, &RecordCounts::dead_letters,
+                           &RecordCounts::failed_requests, &RecordCounts::exhausted})
     most.*count = std::max(most.*count, counts.*count);
 }
 

@@ -37,7 +37,7 @@ faultline_embed_files(presets ${CMAKE_CURRENT_SOURCE_DIR}/ /server.toml ${preset
 faultline_component(app_servers
   SUBFOLDERS . ${folders}
   COLD */server.cc */client*.cc */fixes.cc kafka/cluster.cc kafka/steps.cc kafka/words.cc
-    kafka/aggregate.cc kafka/library_errors.cc kafka/broker_faults.cc
+    kafka/aggregate.cc kafka/library_errors.cc kafka/broker_faults.cc kafka/share_admin.cc
   WARM
   ALONE registry.cc */client.cc
   DEPS app_queues app_plan ${deps}

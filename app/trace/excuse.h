@@ -15,6 +15,7 @@ enum class Excuse : std::uint8_t {
   bad_record,
   same_key,   // The record has the key of the bad record, and may depend on it.
   truncated,  // The broker has lost the record's input.
+  exhausted,  // See FedRecord::is_exhausted.
   delay,      // A control run changes the same members. So does one for the next excuse.
   redelivery,
   late,  // The program has stalled before the record, and a restart would deliver its input again.
@@ -30,21 +31,14 @@ enum class Excuse : std::uint8_t {
   stopped_by_library,      // See ClientFacts.
 };
 
-inline constexpr std::string_view excuse_names[] = {"at-least-once",
-                                                    "failed-request",
-                                                    "dead-letter",
-                                                    "bad-record",
-                                                    "same-key",
-                                                    "truncated",
-                                                    "delay",
-                                                    "redelivery",
-                                                    "late",
-                                                    "untraced",
-                                                    "failed-input",
-                                                    "untraced-records",
-                                                    "undeclared-dead-letter",
-                                                    "unset-time",
-                                                    "aborted-input",
+inline constexpr std::string_view excuse_names[] = {"at-least-once",     "failed-request",
+                                                    "dead-letter",       "bad-record",
+                                                    "same-key",          "truncated",
+                                                    "exhausted",         "delay",
+                                                    "redelivery",        "late",
+                                                    "untraced",          "failed-input",
+                                                    "untraced-records",  "undeclared-dead-letter",
+                                                    "unset-time",        "aborted-input",
                                                     "stopped-by-library"};
 
 inline std::string_view name_of(Excuse excuse) {

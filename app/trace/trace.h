@@ -50,6 +50,8 @@ struct FedRecord {
   bool is_acknowledged = false;  // At the end of the run, the broker will not deliver it again.
   std::optional<Time> first_acknowledged{};  // Up to a tenth of a second after the commit.
   bool is_truncated = false;  // The broker has lost it, and may give its position to another.
+  /// At the end of the run, the broker has given it up, and a fault has taken one of its attempts.
+  bool is_exhausted = false;
 
   bool is_request() const { return receipt.queue.empty(); }
   bool has_offset() const { return !is_request() && receipt.is_offset; }

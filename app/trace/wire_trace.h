@@ -44,6 +44,7 @@ struct ClientFacts {
   Time last_transfer{};            // When the program last sent or received records.
   bool may_send_again = false;     // A running process has sent records that were not acknowledged.
   bool awaits_redelivery = false;  // A queue has input that a timer may deliver again.
+  bool skips_bad_record = false;   // The broker gives up a record at which the program crashes.
   bool uses_security = false;      // The program has tried TLS or SASL.
 
   // These members are set at the end of the run.
@@ -140,6 +141,8 @@ struct Interference {
   std::set<std::string> default_responses;  // "GET /about"
   std::set<std::string> unreadable;         // "rabbitmq-0 in AMQP 1.0"
   std::set<std::string> url_variables;      // The variables that hold the URL of a database.
+  /// The settings, as KEY=VALUE, that it has made for each object, such as "the share group 'a'".
+  std::map<std::string, std::set<std::string>> settings;
 };
 
 /// Where an ErrorInjector could have given an error.

@@ -113,6 +113,7 @@ std::string result_of_kind(const KindResult& kind, const AppResult& result) {
     text += fmt::format(" (up to {} duplicated, which is allowed)", kind.most.duplicated);
   if (kind.most.dead_letters > 0)
     text += " (up to " + count_text(kind.most.dead_letters, "dead letter") + ")";
+  if (kind.most.exhausted > 0) text += fmt::format(" (up to {} exhausted)", kind.most.exhausted);
   if (kind.most.failed_requests > 0)
     text += " (up to " + count_text(kind.most.failed_requests, "failed request") + ")";
   return text + warnings_text(kind, result);

@@ -55,6 +55,10 @@ void add_of_wire(const harness::WireTrace& wire, const harness::Program& program
                  std::vector<reports::Row>& rows) {
   const std::string unsupported = unsupported_requests_text(wire.interference);
   if (!unsupported.empty()) rows.push_back({"unsupported", program.name + ": " + unsupported});
+  for (const auto& [object, settings] : wire.interference.settings)
+    rows.push_back(
+        {"assumed", fmt::format("{} has {}. Faultline has set that, and your cluster needs it too",
+                                object, harness::listed({settings.begin(), settings.end()}))});
 
   // A single refusal is often that of a set-up at the first use, such as "already exists".
   const auto is_refused = [&](const auto& one) {
@@ -76,6 +80,14 @@ void add_of_search(const harness::AppSearch& search, std::vector<reports::Row>& 
                                        "nothing shows whether that is a loss",
                                        count_text(kind.partial, "run"), kind.name)});
   }
+
+  const auto exhausted = search.excuses.find(std::string(name_of(harness::Excuse::exhausted)));
+  if (exhausted != search.excuses.end())
+    rows.push_back(
+        {"exhausted",
+         fmt::format("over all runs, the output lacks {} because the faults used up the attempts "
+                     "of the input. That is no mistake of the program (share-groups.md)",
+                     count_text(exhausted->second, "record"))});
 
   for (const auto& [what, runs] : search.untested)
     rows.push_back({"not tested", fmt::format("in {}, {}", count_text(runs, "run"), what)});

@@ -55,7 +55,7 @@ std::vector<SentValue> accepted_values(const WireTrace& trace, const OutputRecor
 std::size_t first_received(const WireTrace& trace, std::size_t start,
                            const std::vector<const FedRecord*>& inputs) {
   const Exchanges fetches = exchanges_where(trace, [&](const Exchange& one) {
-    return one.api == protocol::ApiKey::fetch && one.start == start && one.is_acknowledged();
+    return one.is_fetch() && one.start == start && one.is_acknowledged();
   });
   const auto is_received = [&](const FedRecord* input) {
     return std::ranges::any_of(fetches, [&](auto* fetch) { return span_past(*fetch, *input); });

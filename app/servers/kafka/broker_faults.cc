@@ -123,8 +123,8 @@ class BrokerFormMaker : private FaultMaker {
     const FaultForm long_outage{partition(actor, "all brokers", outage_time)};
     FaultForm short_outage{partition(actor, "all brokers", beyond_session(setting_.baseline))};
     const Duration transaction_timeout = setting_.baseline.client.timeouts.transaction;
-    const bool is_in_transaction =
-        transaction_timeout > beyond_session(setting_.baseline) && api_ != protocol::ApiKey::fetch;
+    const bool is_in_transaction = transaction_timeout > beyond_session(setting_.baseline) &&
+                                   moment_.request->purpose != Purpose::fetch;
     if (!is_in_transaction) return {long_outage, short_outage};
 
     // The long outage aborts any open transaction. A short outage shows whether the group fences
@@ -154,7 +154,7 @@ class BrokerFormMaker : private FaultMaker {
                                  {lasting(FaultKind::missing_topic, actor, short_fault_time)}};
     const bool has_several = spec_of(setting_.fault_free).topics.empty() ||
                              spec_of(setting_.fault_free).topics.front().partitions.low > 1;
-    if (api_ == protocol::ApiKey::fetch && has_several)
+    if (moment_.request->purpose == Purpose::fetch && has_several)
       forms.push_back({lasting(FaultKind::missing_partition, actor, short_fault_time)});
     return forms;
   }

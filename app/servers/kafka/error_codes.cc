@@ -12,6 +12,7 @@ class ErrorTable {
     add_partition_requests();
     add_group_requests();
     add_transaction_requests();
+    add_share_requests();
   }
 
   std::vector<InjectedError> rows;
@@ -119,6 +120,21 @@ class ErrorTable {
     add_coordinator_errors(ApiKey::leave_group, refused);
     add_coordinator_errors(ApiKey::consumer_group_heartbeat, refused);
     fatal(ApiKey::consumer_group_heartbeat, refused,
+          {unknown_member_id, fenced_member_epoch, group_authorization_failed});
+  }
+
+  // A broker counts each request of a session, so only an error that ends the session can refuse
+  // one. And it locks no records for a fetch that fails, so no error follows a ShareFetch.
+  void add_share_requests() {
+    using enum ErrorCode;
+    using enum Effect;
+    retriable(ApiKey::share_acknowledge, carried_out,
+              {not_leader_or_follower, coordinator_not_available});
+    for (const ApiKey api : {ApiKey::share_fetch, ApiKey::share_acknowledge})
+      retriable(api, refused, {share_session_not_found, invalid_share_session_epoch},
+                {0, &RequestTraits::has_fetch_session});
+    add_coordinator_errors(ApiKey::share_group_heartbeat, refused);
+    fatal(ApiKey::share_group_heartbeat, refused,
           {unknown_member_id, fenced_member_epoch, group_authorization_failed});
   }
 

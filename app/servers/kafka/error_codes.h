@@ -22,7 +22,7 @@ struct RequestTraits {
   protocol::Version version = 0;
   bool has_producer_id = false;    // Applies to Produce.
   bool is_transactional = false;   // Applies to Produce and InitProducerId.
-  bool has_fetch_session = false;  // Applies to Fetch.
+  bool has_fetch_session = false;  // Applies to Fetch, ShareFetch and ShareAcknowledge.
   bool requires_stable = false;    // Applies to OffsetFetch (KIP-447).
 };
 

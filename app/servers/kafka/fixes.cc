@@ -1,12 +1,53 @@
 #include "app/servers/kafka/fixes.h"
 
 namespace faultline::harness {
+namespace {
+
+constexpr std::string_view share_early_ack_fix =
+    "Accept a record only when its work is done and its output is acknowledged. If the client "
+    "acknowledges implicitly, the next poll or commit accepts all records of the last poll: finish "
+    "and flush them first[properties:, or set share.acknowledgement.mode=explicit].";
+
+}  // namespace
 
 std::vector<Fix> kafka_fixes() {
   using enum Mistake;
   using enum Fix::Side;
   using namespace mistakes;
   return {
+      // Those of a share group come first, because the first fix that fits is taken.
+      {early_ack, input, "share-early-ack", share_early_ack_fix, {Trait::locked}},
+      {ack_on_close, input, "share-early-ack", share_early_ack_fix, {Trait::locked}},
+      {ack_of_held_input, input, "share-early-ack", share_early_ack_fix, {Trait::locked}},
+      {unconfirmed, output, "share-early-ack", share_early_ack_fix, {Trait::locked}},
+      {ack_of_failure,
+       either,
+       "share-ack-after-failure",
+       "Check the result of each write. After a failure that may pass, repeat the write, and "
+       "neither accept nor reject the record. If the client acknowledges implicitly, the next poll "
+       "accepts it.",
+       {Trait::locked}},
+      {delivery_limit,
+       input,
+       "share-delivery-limit",
+       "A share group delivers a released record again at once, so a short failure uses up its "
+       "attempts. An exit or a lock that runs out costs one too. Repeat a failed write while you "
+       "hold the record, or write it at its last attempt to an output that you name with "
+       "--dead-letter.",
+       {Trait::locked}},
+      {starts_at_end,
+       input,
+       "share-starts-at-end",
+       "Set share.auto.offset.reset=earliest for the group. Otherwise it skips the records that "
+       "arrive before its first fetch.",
+       {Trait::locked}},
+      {repeated_write,
+       output,
+       "share-repeated-send",
+       "A share group delivers a record at least once, and no transaction can hold its "
+       "acknowledgement. Give the output an id that follows from the input, and let its readers "
+       "drop the copies. For exactly-once between topics, use a consumer group and transactions.",
+       {Trait::locked}},
       // These mistakes lose records.
       {early_ack, input, "commit-before-processing",
        "Commit an offset only after its record is processed. If the client commits by "

@@ -47,15 +47,31 @@ std::int64_t InputOffsets::delivered_offset(const std::string& partition) const 
   return offset;
 }
 
+InputProgress InputOffsets::shared_progress(const std::string& partition) const {
+  InputProgress own;
+  Receipt receipt{partition};
+  for (const std::int64_t offset : offsets_.at(partition)) {
+    receipt.position = offset;
+    const bool is_finished = offset < 0 || wire_.shares.is_finished(receipt);
+    if (is_finished) ++own.acknowledged;
+    if (is_finished || wire_.shares.is_held(receipt, trace_)) ++own.delivered;
+  }
+  return own;
+}
+
 InputProgress InputOffsets::progress() {
   read_new_input();
   InputProgress sum;
   for (const auto& [partition, offsets] : offsets_) {
-    const std::size_t acknowledged = count_before(offsets, acknowledged_offset(partition));
+    const InputProgress own =
+        wire_.shares.reads(partition)
+            ? shared_progress(partition)
+            : InputProgress{.delivered = count_before(offsets, delivered_offset(partition)),
+                            .acknowledged = count_before(offsets, acknowledged_offset(partition))};
     sum.queued += offsets.size();
-    sum.delivered += count_before(offsets, delivered_offset(partition));
-    sum.acknowledged += acknowledged;
-    sum.longest_backlog = std::max(sum.longest_backlog, offsets.size() - acknowledged);
+    sum.delivered += own.delivered;
+    sum.acknowledged += own.acknowledged;
+    sum.longest_backlog = std::max(sum.longest_backlog, offsets.size() - own.acknowledged);
   }
   return sum;
 }

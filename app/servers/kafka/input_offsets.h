@@ -28,6 +28,8 @@ class InputOffsets {
 
  private:
   void read_new_input();
+  /// Returns the progress in a partition that a share group reads.
+  InputProgress shared_progress(const std::string& partition) const;
   bool keeps_records(std::size_t start) const;
   std::int64_t delivered_offset(const std::string& partition) const;
 

@@ -65,6 +65,7 @@ class KafkaClient final : public BrokerClient {
   }
 
   bool is_acknowledged(const Receipt& receipt) const override {
+    if (wire_->shares.reads(receipt.queue)) return wire_->shares.is_finished(receipt);
     return receipt.is_offset && receipt.position < offsets_.acknowledged_offset(receipt.queue);
   }
 
@@ -82,6 +83,11 @@ class KafkaClient final : public BrokerClient {
     for (const auto& [start, begun] : wire_->transactions_begun) {
       if (!trace_.processes().starts[start].ended && now - begun < wire_->timeouts.transaction)
         return {};
+    }
+
+    // The brokers' clocks do not jump, so a lock runs out only in the world's own time.
+    for (const FedRecord& record : shared_input()) {
+      if (wire_->shares.is_locked(record.receipt, now)) return {};
     }
 
     // A client leaves its group when it sees that its last heartbeat is too old.
@@ -105,6 +111,11 @@ class KafkaClient final : public BrokerClient {
     facts.may_send_again = std::ranges::any_of(wire_->unacknowledged, [this](const auto& sent) {
       return !sent.second.empty() && !trace_.processes().starts[sent.first].ended;
     });
+    facts.skips_bad_record = !wire_->shares.group_of.empty();
+    for (const FedRecord& record : shared_input()) {
+      if (wire_->shares.reads(record.receipt.queue) && !wire_->shares.is_finished(record.receipt))
+        facts.awaits_redelivery = true;
+    }
     if (!is_over) return;
 
     if (trace_.wire().traffic.is_counted) {
@@ -119,6 +130,7 @@ class KafkaClient final : public BrokerClient {
     for (const Rewind& rewind : wire_->rewinds) facts.rewinds.push_back(rewind.at);
     facts.reads_aborted = wire_->reads_uncommitted;
     facts.begins_at_end = offsets_.begins_at_end();
+    sum_up_shares(facts);
     // This is librdkafka's issue 5586. As a failure it would end the test of each of its consumers
     // before the program's own mistakes are found.
     facts.is_stopped_by_library =
@@ -129,6 +141,26 @@ class KafkaClient final : public BrokerClient {
   }
 
  private:
+  /// Returns all input if the program has a share group, and otherwise none.
+  std::span<FedRecord> shared_input() const {
+    if (wire_->shares.group_of.empty()) return {};
+    return trace_.inputs().input;
+  }
+
+  void sum_up_shares(ClientFacts& facts) const {
+    for (const auto& [group, settings] : wire_->shares.settings) {
+      facts.reads_aborted = facts.reads_aborted || settings.reads_aborted;
+      facts.begins_at_end = facts.begins_at_end || settings.starts_at_end;
+    }
+    for (FedRecord& record : shared_input()) {
+      const ShareLog::Fate fate = wire_->shares.fate_of(record, trace_);
+      record.is_exhausted = fate == ShareLog::Fate::exhausted;
+      if (fate == ShareLog::Fate::given_up)
+        facts.deliveries_max =
+            std::min(facts.deliveries_max, wire_->shares.settings_for(record.receipt).attempts_max);
+    }
+  }
+
   void note_truncations() {
     for (const std::size_t index :
          truncated_among(trace_.inputs().input, cluster_.health.log_ends())) {
@@ -152,8 +184,11 @@ class KafkaClient final : public BrokerClient {
     for (const OffsetSpan& span : commit.offsets) {
       if (commit.api == protocol::ApiKey::offset_commit) sent_offsets_[span.partition] = span.end;
     }
-    trace_.wire().commits.push_back(
-        {commit.sent, commit.start, offsets_.records_before(sent_offsets_), probes_of(commit.api)});
+    std::size_t records = offsets_.records_before(sent_offsets_);
+    for (const FedRecord& record : shared_input()) {
+      if (wire_->shares.has_final_ack(record.receipt)) ++records;
+    }
+    trace_.wire().commits.push_back({commit.sent, commit.start, records, probes_of(commit.role())});
   }
 
   SharedCluster& cluster_;

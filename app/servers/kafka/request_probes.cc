@@ -9,7 +9,8 @@ using protocol::ApiKey;
 
 constexpr RequestProbes probes_for(ApiKey api, bool moves_data, std::string_view before,
                                    std::string_view after) {
-  const Purpose data_purpose = api == ApiKey::fetch ? Purpose::fetch : Purpose::write;
+  const bool fetches = api == ApiKey::fetch || api == ApiKey::share_fetch;
+  const Purpose data_purpose = fetches ? Purpose::fetch : Purpose::write;
   return {{moves_data ? data_purpose : Purpose::other, before, after}, api};
 }
 
@@ -17,6 +18,9 @@ constexpr RequestProbes all_request_probes[] = {
     probes_for(ApiKey::produce, true, "before Produce", "after Produce"),
     probes_for(ApiKey::offset_commit, true, "before OffsetCommit", "after OffsetCommit"),
     probes_for(ApiKey::end_txn, true, "before EndTxn", "after EndTxn"),
+    probes_for(ApiKey::share_acknowledge, true, "before ShareAcknowledge",
+               "after ShareAcknowledge"),
+    probes_for(ApiKey::share_fetch, true, "before ShareFetch", "after ShareFetch"),
     probes_for(ApiKey::fetch, true, "before Fetch", "after Fetch"),
     probes_for(ApiKey::txn_offset_commit, true, "before TxnOffsetCommit", "after TxnOffsetCommit"),
     probes_for(ApiKey::add_offsets_to_txn, false, "before AddOffsetsToTxn",
@@ -33,6 +37,8 @@ constexpr RequestProbes all_request_probes[] = {
     probes_for(ApiKey::heartbeat, false, "before Heartbeat", "after Heartbeat"),
     probes_for(ApiKey::consumer_group_heartbeat, false, "before ConsumerGroupHeartbeat",
                "after ConsumerGroupHeartbeat"),
+    probes_for(ApiKey::share_group_heartbeat, false, "before ShareGroupHeartbeat",
+               "after ShareGroupHeartbeat"),
     probes_for(ApiKey::leave_group, false, "before LeaveGroup", "after LeaveGroup"),
     probes_for(ApiKey::find_coordinator, false, "before FindCoordinator", "after FindCoordinator"),
     probes_for(ApiKey::metadata, false, "before Metadata", "after Metadata"),

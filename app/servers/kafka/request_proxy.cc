@@ -10,6 +10,7 @@
 #include "app/servers/kafka/kafka_3.h"
 #include "app/servers/kafka/login.h"
 #include "app/servers/kafka/request_probes.h"
+#include "app/servers/kafka/share_admin.h"
 #include "app/trace/trace_view.h"
 #include "base/endian.h"
 #include "broker/protocol/frame.h"
@@ -33,7 +34,8 @@ bool is_worth_keeping(ApiKey api) {
   using enum ApiKey;
   return api == produce || api == offset_commit || api == txn_offset_commit || api == end_txn ||
          api == list_offsets || api == offset_fetch || api == init_producer_id ||
-         api == join_group || api == leave_group || api == delete_records;
+         api == join_group || api == leave_group || api == delete_records ||
+         api == share_acknowledge;
 }
 
 /// Returns whether the proxy decodes this request: either a fault can target it, or it is
@@ -69,7 +71,7 @@ bool targets_request(const Interceptor& interceptor, const FaultSpec& fault, Api
 const InjectedError* error_for(const FaultSpec& fault, const Exchange& exchange,
                                bool is_carried_out) {
   if (!gives_error(fault.kind) || (fault.latency && is_carried_out)) return nullptr;
-  const InjectedError* error = find_injected_error(exchange.api, fault.error);
+  const InjectedError* error = find_injected_error(exchange.role(), fault.error);
   return error != nullptr && error->fits(exchange.traits) && error->is_possible(is_carried_out)
              ? error
              : nullptr;
@@ -79,7 +81,16 @@ std::string topics_of(const Exchange& exchange) {
   std::set<std::string> topics;
   for (const ProducedBatch& batch : exchange.batches) topics.insert(topic_in(batch.partition));
   for (const OffsetSpan& span : exchange.offsets) topics.insert(topic_in(span.partition));
+  for (const ShareAck& ack : exchange.share.acks) topics.insert(topic_in(ack.partition));
   return fmt::format("{}", fmt::join(topics, " "));
+}
+
+/// Returns the name of the request's row in the fault matrix.
+std::string shape_of_exchange(const Exchange& exchange) {
+  std::string shape(to_string(exchange.api));
+  if (exchange.api == ApiKey::produce) shape += " " + topics_of(exchange);
+  if (exchange.api != exchange.role()) shape += " with acks";
+  return shape;
 }
 
 std::vector<std::size_t> inputs_sent_in(const Exchange& exchange) {
@@ -123,6 +134,15 @@ class RequestProxy::Connection final : public InterceptedStream {
         wire_(proxy.wire_),
         broker_(broker) {
     wire_.keeps_contents = seen_.run().system->has_checks;
+  }
+
+  ~Connection() override {
+    if (seen_.run().ended != Time{}) return;
+    wire_.shares.end_connection(number_, now());
+    for (const auto& [id, asked] : asked_) {
+      if (asked.own.api == ApiKey::share_fetch && !asked.refusal)
+        wire_.shares.add_lost_fetch(asked.own, now());
+    }
   }
 
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time) override {
@@ -183,6 +203,8 @@ class RequestProxy::Connection final : public InterceptedStream {
 
   Result<> reach(const Probe& probe, Asked& asked) {
     const Exchange& exchange = asked.exchange();
+    if (!exchange.share.acks.empty())
+      proxy_.last_partition_ = exchange.share.acks.front().partition;
     if (!exchange.offsets.empty()) proxy_.last_partition_ = exchange.offsets.front().partition;
     if (!exchange.batches.empty()) proxy_.last_partition_ = exchange.batches.front().partition;
     seen_.wire().add_moment(probe, "", TRY(interceptor().reach(probe, broker_, asked.context)));
@@ -223,7 +245,8 @@ class RequestProxy::Connection final : public InterceptedStream {
     Exchange exchange{.start = interceptor().start,
                       .api = header->api_key,
                       .sent = now(),
-                      .traits = {header->api_version}};
+                      .traits = {header->api_version},
+                      .share = {.connection = number_}};
     wire_.read_request(exchange, *request);
     // That library names itself only in its default client id.
     if (header->client_id.value_or("").ends_with("segmentio/kafka-go)"))
@@ -262,13 +285,16 @@ class RequestProxy::Connection final : public InterceptedStream {
       return Error(Errc::connection_reset);
     }
 
-    const ApiKey api = asked->own.api;
+    const ApiKey api = asked->own.role();
+    if (api == ApiKey::share_group_heartbeat && !proxy_.follow_share_group(asked->own.share.group))
+      return break_connection();
     if (is_worth_keeping(api)) asked->kept = &wire_.exchanges.emplace_back(asked->own);
-    if (asked->own.is_commit()) proxy_.on_commit_(asked->own);
+    wire_.shares.add_request(asked->exchange());
+    if (asked->own.is_commit() || std::ranges::any_of(asked->own.share.acks, &ShareAck::is_final))
+      proxy_.on_commit_(asked->own);
     asked->exchange().occurrence = interceptor().next_occurrence(probes_of(api)->before);
     const std::string topics = topics_of(asked->own);
-    const std::string shape =
-        std::string(to_string(api)) + (api == ApiKey::produce ? " " + topics : "");
+    const std::string shape = shape_of_exchange(asked->own);
     asked->context = interceptor().context_of(
         *probes_of(api), topics,
         interceptor().add_row(shape, {.kind = probes_of(api), .is_one_way = asked->own.acks == 0}),
@@ -293,13 +319,19 @@ class RequestProxy::Connection final : public InterceptedStream {
 
   // The broker's clock does not jump with the program's, so a Fetch that waits there would expire.
   // While time is skipped the broker responds at once, and the proxy holds an empty response back.
+  // A ShareFetch with acknowledgements never waits, so that a fault can come right after them.
   Slice without_long_poll(const Slice& frame, Asked& asked) const {
-    if (asked.own.api != ApiKey::fetch || !interceptor().shared.is_skipping) return frame;
+    const bool has_acks = !asked.own.share.acks.empty();
+    if (!asked.own.is_fetch() || !(has_acks || interceptor().shared.is_skipping)) return frame;
 
-    auto& fetch = message_as<protocol::FetchRequest>(asked.request);
-    asked.wait_taken_over = std::exchange(fetch.max_wait_ms, 0) * 1ms;
-    return concatenate(protocol::request_frame(asked.header.correlation_id, asked.header.client_id,
-                                               asked.header.api_version, fetch));
+    const auto without_wait = [&](auto& fetch) {
+      asked.wait_taken_over = std::exchange(fetch.max_wait_ms, 0) * 1ms;
+      return concatenate(protocol::request_frame(
+          asked.header.correlation_id, asked.header.client_id, asked.header.api_version, fetch));
+    };
+    return asked.own.api == ApiKey::fetch
+               ? without_wait(message_as<protocol::FetchRequest>(asked.request))
+               : without_wait(message_as<protocol::ShareFetchRequest>(asked.request));
   }
 
   // Returns the error with which the proxy itself refuses the request, or nullopt if the request
@@ -315,7 +347,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     }
 
     const FaultSpec* fault = interceptor().take_fault(asked.context.row, [&](const FaultSpec& one) {
-      return targets_request(interceptor(), one, exchange.api) &&
+      return targets_request(interceptor(), one, exchange.role()) &&
              error_for(one, exchange, false) != nullptr &&
              !(one.latency && (exchange.acks == 0 || has_first_batch(exchange, wire_)));
     });
@@ -373,9 +405,11 @@ class RequestProxy::Connection final : public InterceptedStream {
     wire_.read_response(asked.exchange(), response);
 
     // Faults do not target a Fetch that returned no records.
-    const bool is_empty_fetch = api == ApiKey::fetch && asked.own.offsets.empty();
-    if (api == ApiKey::fetch && !is_empty_fetch)
-      asked.kept = &wire_.exchanges.emplace_back(asked.own);
+    const ApiKey role = asked.own.role();
+    const bool only_fetches = asked.own.is_fetch() && role == api;
+    const bool is_empty_fetch = only_fetches && asked.own.offsets.empty();
+    if (only_fetches && !is_empty_fetch) asked.kept = &wire_.exchanges.emplace_back(asked.own);
+    if (api == ApiKey::share_fetch) wire_.shares.add_delivery(asked.exchange(), now());
     const bool was_hit = !is_empty_fetch && TRY(hold_response(asked, response));
 
     if (is_empty_fetch && asked.wait_taken_over > Duration{} && interceptor().shared.is_skipping) {
@@ -396,12 +430,12 @@ class RequestProxy::Connection final : public InterceptedStream {
 
     wire_.read_delivery(asked.exchange(), response, now());
     if (asked.exchange().error != protocol::ErrorCode::none)
-      interceptor().note_failure(*probes_of(api), true);
+      interceptor().note_failure(*probes_of(role), true);
     if (asked.exchange().error == protocol::ErrorCode::none)
-      interceptor().note_success(*probes_of(api), asked.context);
-    const bool is_membership_request = api == ApiKey::heartbeat ||
-                                       api == ApiKey::consumer_group_heartbeat ||
-                                       api == ApiKey::sync_group;
+      interceptor().note_success(*probes_of(role), asked.context);
+    const bool is_membership_request =
+        api == ApiKey::heartbeat || api == ApiKey::consumer_group_heartbeat ||
+        api == ApiKey::share_group_heartbeat || api == ApiKey::sync_group;
     if (is_membership_request && asked.own.error != protocol::ErrorCode::none)
       wire_.exchanges.push_back(asked.own);
 
@@ -429,20 +463,32 @@ class RequestProxy::Connection final : public InterceptedStream {
       seen_.wire().last_restore = now();
       TRY(interceptor().reach(restore_probe, broker_, {}));
     }
-    TRY(reach(probes_of(exchange.api)->after, asked));
-    if (probes_of(exchange.api)->purpose != Purpose::other)
-      interceptor().note_transfer(*probes_of(exchange.api), topics_of(exchange));
+    const bool was_hit = TRY(hold_at(exchange.role(), asked, response));
+    if (exchange.role() == exchange.api || exchange.offsets.empty()) return was_hit;
+
+    // The response to acknowledgements also delivers records.
+    const RequestProbes* fetch = probes_of(exchange.api);
+    asked.context = interceptor().context_of(
+        *fetch, "", interceptor().add_row(std::string(to_string(exchange.api)), {fetch}));
+    return TRY(hold_at(exchange.api, asked, response)) || was_hit;
+  }
+
+  Result<bool> hold_at(ApiKey role, Asked& asked, const WireLog::Message& response) {
+    const Exchange& exchange = asked.exchange();
+    TRY(reach(probes_of(role)->after, asked));
+    if (probes_of(role)->purpose != Purpose::other)
+      interceptor().note_transfer(*probes_of(role), topics_of(exchange));
     const FaultSpec* fault = interceptor().take_fault(asked.context.row, [&](const FaultSpec& one) {
       const bool fits_any =
           one.kind == FaultKind::lost_response || one.kind == FaultKind::late_response;
-      return targets_request(interceptor(), one, exchange.api) &&
+      return targets_request(interceptor(), one, role) &&
              (fits_any || error_for(one, exchange, true) != nullptr);
     });
     if (fault == nullptr) return false;
 
     if (fault->kind == FaultKind::lost_response) TRY(break_connection());
     if (fault->kind == FaultKind::late_response)
-      TRY(interceptor().delay_response(*fault, *probes_of(exchange.api), asked.kept));
+      TRY(interceptor().delay_response(*fault, *probes_of(role), asked.kept));
     if (const InjectedError* error = error_for(*fault, exchange, true))
       give_error(exchange.api, asked.header.api_version, asked.request, response, error->code);
     return true;
@@ -453,6 +499,7 @@ class RequestProxy::Connection final : public InterceptedStream {
   ConnectionView seen_;
   WireLog& wire_;
   const std::int32_t broker_;
+  const std::size_t number_ = ++wire_.shares.connections;
   // These members change, and exist only in memory.
   std::vector<std::uint8_t> outgoing_;  // The bytes of an incomplete request.
   Slice incoming_;                      // The part of a response that the program has not read yet.
@@ -461,6 +508,16 @@ class RequestProxy::Connection final : public InterceptedStream {
   std::optional<protocol::RequestHeader> asked_for_versions_;
   std::size_t in_flight_ = 0;  // The requests of any kind to which the broker has not responded.
 };
+
+Result<> RequestProxy::follow_share_group(const std::string& group) {
+  TRY(prepare_share_group(interceptor_, group, wire_.shares));
+  // The fiber belongs to the interceptor, which outlives this object.
+  if (!std::exchange(watches_share_groups_, true))
+    interceptor_.deliveries.spawn(
+        "app.share_offsets",
+        [&of_process = interceptor_, &log = wire_.shares] { watch_share_groups(of_process, log); });
+  return {};
+}
 
 void RequestProxy::inject(const FaultSpec& fault) {
   LastingFault& lasting =

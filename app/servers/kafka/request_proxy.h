@@ -22,8 +22,8 @@ struct LastingFault {
 
 class RequestProxy final : public BrokerProxy {
  public:
-  /// `on_commit` is called for each request that commits offsets. Requires: the other arguments
-  /// outlive this object and its streams.
+  /// `on_commit` is called for each request that commits offsets, or that accepts or rejects
+  /// records. Requires: the other arguments outlive this object and its streams.
   RequestProxy(Interceptor& interceptor, WireLog& wire, std::vector<LastingFault>& lasting,
                std::function<void(const Exchange&)> on_commit)
       : interceptor_(interceptor),
@@ -40,6 +40,8 @@ class RequestProxy final : public BrokerProxy {
  private:
   class Connection;
 
+  /// Call this before a heartbeat of a share group leaves. See prepare_share_group().
+  Result<> follow_share_group(const std::string& group);
   UnavailablePartition unavailable_by(const FaultSpec& fault) const;
   /// Returns the lasting faults that are currently active.
   std::vector<LastingFault> lasting_faults() const;
@@ -53,6 +55,7 @@ class RequestProxy final : public BrokerProxy {
   // These members change, and exist only in memory.
   /// The partition in the last request or response that had records or offsets.
   std::string last_partition_;
+  bool watches_share_groups_ = false;
 };
 
 }  // namespace faultline::harness

@@ -30,6 +30,10 @@ void visit_response(ApiKey api, const WireLog::Message& response, Use use) {
     case ApiKey::heartbeat: return use(message_as<HeartbeatResponse>(response));
     case ApiKey::consumer_group_heartbeat:
       return use(message_as<ConsumerGroupHeartbeatResponse>(response));
+    case ApiKey::share_group_heartbeat:
+      return use(message_as<ShareGroupHeartbeatResponse>(response));
+    case ApiKey::share_fetch: return use(message_as<ShareFetchResponse>(response));
+    case ApiKey::share_acknowledge: return use(message_as<ShareAcknowledgeResponse>(response));
     case ApiKey::leave_group: return use(message_as<LeaveGroupResponse>(response));
     case ApiKey::init_producer_id: return use(message_as<InitProducerIdResponse>(response));
     case ApiKey::add_partitions_to_txn:
@@ -47,6 +51,9 @@ ErrorCode error_in(const Part& part) {
   ErrorCode found = ErrorCode::none;
   if constexpr (requires { part.error_code; }) found = part.error_code;
   if constexpr (requires { part.partition_error_code; }) found = part.partition_error_code;
+  if constexpr (requires { part.acknowledge_error_code; }) {
+    if (found == ErrorCode::none) found = part.acknowledge_error_code;
+  }
 
   const auto search = [&](const auto& parts) {
     for (const auto& inner : parts) {
@@ -87,6 +94,45 @@ void fail_partition(protocol::OffsetFetchResponse::Topic::Partition& partition, 
                .committed_offset = -1,
                .metadata = "",
                .error_code = code};
+}
+
+constexpr protocol::ShareLeader unknown_share_leader{-1, -1};
+
+// Records that the broker has locked are passed on, because to hide them would cost an attempt.
+void fail_partition(protocol::ShareFetchResponse::Topic::Partition& partition, ErrorCode code) {
+  if (!partition.acquired_records.empty()) return;
+  partition.error_code = code;
+  partition.current_leader = unknown_share_leader;
+}
+
+void fail_partition(protocol::ShareAcknowledgeResponse::Topic::Partition& partition,
+                    ErrorCode code) {
+  partition.error_code = code;
+  partition.current_leader = unknown_share_leader;
+}
+
+/// Fails the acknowledgements inside a ShareFetch, and leaves its records alone.
+void fail_piggybacked(const protocol::ShareFetchRequest& request,
+                      protocol::ShareFetchResponse& response, ErrorCode code) {
+  std::set<std::pair<Uuid, std::int32_t>> with_acks;
+  for (const auto& topic : request.topics) {
+    for (const auto& partition : topic.partitions) {
+      if (!partition.acknowledgement_batches.empty())
+        with_acks.emplace(topic.topic_id, partition.partition_index);
+    }
+  }
+  for (auto& topic : response.responses) {
+    for (auto& partition : topic.partitions) {
+      if (!with_acks.contains({topic.topic_id, partition.partition_index})) continue;
+      partition.acknowledge_error_code = code;
+      partition.current_leader = unknown_share_leader;
+    }
+  }
+}
+
+bool ends_share_session(ErrorCode code) {
+  return code == ErrorCode::share_session_not_found ||
+         code == ErrorCode::invalid_share_session_epoch;
 }
 
 template <class Topics>
@@ -219,6 +265,13 @@ void give_error(ApiKey api, protocol::Version version, const WireLog::Message& r
     case ApiKey::add_partitions_to_txn:
       return fail_add_partitions(message_as<AddPartitionsToTxnRequest>(request),
                                  message_as<AddPartitionsToTxnResponse>(response), code);
+    case ApiKey::share_fetch:
+      if (ends_share_session(code)) break;
+      return fail_piggybacked(message_as<ShareFetchRequest>(request),
+                              message_as<ShareFetchResponse>(response), code);
+    case ApiKey::share_acknowledge:
+      if (ends_share_session(code)) break;
+      return fail_partitions(message_as<ShareAcknowledgeResponse>(response).responses, code);
     default: break;
   }
 
@@ -262,6 +315,15 @@ void hide_partition(ApiKey api, const WireLog::Message& response,
     case ApiKey::fetch:
       for (auto& topic : message_as<FetchResponse>(response).responses)
         hide(topic, topic.topic, topic.topic_id, &FetchResponse::Topic::Partition::partition_index);
+      return;
+    case ApiKey::share_fetch:
+      for (auto& topic : message_as<ShareFetchResponse>(response).responses)
+        hide(topic, "", topic.topic_id, &ShareFetchResponse::Topic::Partition::partition_index);
+      return;
+    case ApiKey::share_acknowledge:
+      for (auto& topic : message_as<ShareAcknowledgeResponse>(response).responses)
+        hide(topic, "", topic.topic_id,
+             &ShareAcknowledgeResponse::Topic::Partition::partition_index);
       return;
     case ApiKey::list_offsets:
       for (auto& topic : message_as<ListOffsetsResponse>(response).topics)

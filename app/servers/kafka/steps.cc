@@ -332,15 +332,22 @@ class KafkaSteps {
 void WireLog::add_steps(const AppTrace& trace, const FollowedRecord& followed,
                         const FedRecord* source, Steps& steps) const {
   KafkaSteps(trace, followed, source, steps).add_all();
+  if (source != nullptr && shares.reads(source->receipt.queue))
+    shares.add_steps(*source, trace, steps);
 }
 
 void WireLog::add_stall_steps(const AppTrace& trace, Time since, Steps& steps) const {
   const Exchange* evicted = nullptr;
   const Exchange* last_turn = nullptr;
-  const Exchange* last_failed = nullptr;
+  const Exchange* fatal = nullptr;
   for (const Exchange& one : exchanges) {
-    if (one.api == ApiKey::end_txn || one.api == ApiKey::fetch) last_turn = &one;
-    if (one.error != ErrorCode::none) last_failed = &one;
+    if (one.api == ApiKey::end_txn || one.is_fetch()) last_turn = &one;
+    // The client has survived an error if it sends that kind of request again. Its heartbeats go
+    // on in any case.
+    if (fatal != nullptr && one.start == fatal->start && one.api == fatal->api) fatal = nullptr;
+    if (ends_client(one.error) &&
+        trace.starts[one.start].ended.value_or(trace.ended) >= trace.ended)
+      fatal = &one;
     if (one.sent <= since) continue;
 
     if (one.api == ApiKey::leave_group)
@@ -352,14 +359,18 @@ void WireLog::add_stall_steps(const AppTrace& trace, Time since, Steps& steps) c
     evicted = &one;
   }
 
+  const auto open = std::ranges::find_if(trace.input, [this](const FedRecord& one) {
+    return !one.is_acknowledged && shares.reads(one.receipt.queue);
+  });
+  if (open != trace.input.end()) shares.add_stall_steps(*open, trace, steps);
+
   add_violation(find_library_error(trace), {}, {}, steps);
   add_violation(find_forgotten_offset_fetch(trace), {}, {Trait::of_input}, steps);
   if (last_turn != nullptr && last_turn->api == ApiKey::end_txn && !last_turn->commits &&
       last_turn->is_acknowledged())
     steps.push_back(step_of(Action::aborted, *last_turn, ""));
-  if (last_failed != nullptr && ends_client(last_failed->error))
-    steps.push_back(
-        step_of(Action::refused, *last_failed, std::string(to_string(last_failed->error))));
+  if (fatal != nullptr)
+    steps.push_back(step_of(Action::refused, *fatal, std::string(to_string(fatal->error))));
   if (std::ranges::count(trace.client.unread_queues, trace.disturbance.new_partition) > 0)
     steps.push_back(
         {.action = Action::unread, .text = trace.disturbance.new_partition, .kind = &kafka_kind()});

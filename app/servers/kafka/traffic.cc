@@ -33,7 +33,7 @@ void WireLog::count_traffic(TrafficCounter& counter) const {
     if (!exchange.responded && exchange.acks != 0) continue;
     counter.set_time(exchange.sent);
     count_produced(exchange, counter);
-    if (exchange.api != protocol::ApiKey::fetch) continue;
+    if (!exchange.is_fetch()) continue;
     for (const OffsetSpan& span : exchange.offsets)
       counter.add_received(topic_in(span.partition), topic_in(span.partition), span.records);
   }

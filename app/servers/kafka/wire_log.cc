@@ -42,16 +42,15 @@ void lower_timeout(Duration& shortest, std::int32_t milliseconds) {
   if (milliseconds > 0) shortest = std::min<Duration>(shortest, milliseconds * 1ms);
 }
 
-void add_contents(Exchange& exchange, const std::string& partition,
-                  const protocol::BatchView& batch, std::int64_t first_offset) {
+void add_contents(Exchange& exchange, const OffsetSpan& span, const protocol::BatchView& batch) {
   constexpr std::size_t content_bytes_max = 4096;
   const Result<std::vector<protocol::Record>> records = protocol::read_records(batch);
   if (!records) return;
   for (const protocol::Record& record : *records) {
     const std::string text =
         std::string(client::text_of(record.key)) + " " + std::string(client::text_of(record.value));
-    if (record.offset >= first_offset)
-      exchange.contents.emplace_back(topic_in(partition), one_line(text, content_bytes_max));
+    if (span.first <= record.offset && record.offset < span.end)
+      exchange.contents.emplace_back(topic_in(span.partition), one_line(text, content_bytes_max));
   }
 }
 
@@ -145,7 +144,7 @@ void WireLog::read_produce(Exchange& exchange, const Message& request) {
         const Result<std::vector<protocol::Record>> records = protocol::read_records(batch);
         if (!records) continue;
         noted.count = std::ssize(*records);
-        if (keeps_contents) add_contents(exchange, name, batch, INT64_MIN);
+        if (keeps_contents) add_contents(exchange, {name, INT64_MIN, INT64_MAX}, batch);
         for (const protocol::Record& record : *records) {
           const WrittenRecord written{topic_in(name), std::string(client::text_of(record.key)),
                                       std::string(client::text_of(record.value))};
@@ -237,6 +236,9 @@ void WireLog::read_request(Exchange& exchange, const Message& request) {
         subscribed_topics_.insert(wanted->begin(), wanted->end());
       break;
     }
+    case ApiKey::share_group_heartbeat:
+    case ApiKey::share_fetch:
+    case ApiKey::share_acknowledge: read_share_request(exchange, request); break;
     case ApiKey::init_producer_id: {
       const auto& init = message_as<InitProducerIdRequest>(request);
       exchange.traits.is_transactional = init.transactional_id.has_value();
@@ -260,7 +262,7 @@ void WireLog::read_request(Exchange& exchange, const Message& request) {
     default: break;
   }
 
-  traits[exchange.api] = exchange.traits;
+  if (!exchange.share.closes_session) traits[exchange.role()] = exchange.traits;
   const bool is_in_transaction =
       exchange.api == ApiKey::add_partitions_to_txn || exchange.api == ApiKey::txn_offset_commit ||
       (exchange.api == ApiKey::produce && exchange.traits.is_transactional);
@@ -288,15 +290,23 @@ void WireLog::read_fetched(Exchange& exchange, const Message& response) {
           partition_name(topic.topic, topic.topic_id, partition.partition_index);
       const std::int64_t first =
           std::max(batches.front().base_offset(), positions[{exchange.start, name}].next);
-      exchange.offsets.push_back({name, first, batches.back().next_offset()});
-      for (const protocol::BatchView& batch : batches) {
-        if (keeps_contents) add_contents(exchange, name, batch, first);
-        const auto count = std::min<std::int64_t>(batch.count(), batch.next_offset() - first);
-        if (!batch.is_control() && count > 0)
-          exchange.offsets.back().records += static_cast<std::size_t>(count);
-      }
+      add_fetched(exchange, {name, first, batches.back().next_offset()}, partition.records);
     }
   }
+}
+
+/// A response has whole batches, of which the program gets only the records within `span`.
+void WireLog::add_fetched(Exchange& exchange, OffsetSpan span,
+                          const codec::Records& records) const {
+  for (const protocol::BatchView& batch : batches_in(records)) {
+    const std::int64_t within =
+        std::min(batch.next_offset(), span.end) - std::max(batch.base_offset(), span.first);
+    if (within <= 0) continue;
+    if (keeps_contents) add_contents(exchange, span, batch);
+    if (!batch.is_control())
+      span.records += static_cast<std::size_t>(std::min<std::int64_t>(batch.count(), within));
+  }
+  exchange.offsets.push_back(std::move(span));
 }
 
 // An OffsetFetch response also reveals commits whose own responses were lost.
@@ -339,6 +349,8 @@ void WireLog::read_response(Exchange& exchange, const Message& response) {
       exchange.offsets = deleted_spans(message_as<DeleteRecordsResponse>(response), *this);
       return;
     case ApiKey::fetch: return read_fetched(exchange, response);
+    case ApiKey::share_fetch:
+    case ApiKey::share_acknowledge: return read_share_response(exchange, response);
     case ApiKey::offset_fetch: return read_stored_offsets(exchange, response);
     case ApiKey::list_offsets:
       for (const auto& topic : message_as<ListOffsetsResponse>(response).topics) {
@@ -384,7 +396,9 @@ void WireLog::read_delivery(Exchange& exchange, const Message& response, Time no
   exchange.responded = now;
   exchange.error = first_error(exchange.api, response);
   if (exchange.api == ApiKey::produce) read_batch_errors(exchange, response);
-  const bool has_records = exchange.api == ApiKey::fetch && !exchange.offsets.empty();
+  for (ShareAck& ack : exchange.share.acks)
+    ack.error = result_of(ack, exchange.api, response).value_or(ErrorCode::none);
+  const bool has_records = exchange.is_fetch() && !exchange.offsets.empty();
   if (has_records && !first_delivery) first_delivery = now;
   if (has_records || exchange.api == ApiKey::produce) last_transfer = now;
   if (exchange.error != ErrorCode::none) return;

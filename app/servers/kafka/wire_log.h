@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "app/servers/kafka/error_codes.h"
+#include "app/servers/kafka/share_log.h"
 #include "app/trace/server_log.h"
 #include "base/time.h"
 #include "base/uuid.h"
@@ -35,7 +36,8 @@ struct OffsetSpan {
   std::string partition;
   std::int64_t first = 0;
   std::int64_t end = 0;
-  std::size_t records = 0;  // Of a fetch, without the markers of transactions.
+  std::size_t records = 0;   // Of a fetch, without the markers of transactions.
+  std::int64_t attempt = 0;  // Of a ShareFetch: the delivery count.
 };
 
 struct ProducedBatch {
@@ -72,7 +74,16 @@ struct Exchange {
   bool has_generation = false;  // True for a TxnOffsetCommit that the group can fence (KIP-447).
   /// The topic and the text of each record. See WireLog::keeps_contents.
   std::vector<std::pair<std::string, std::string>> contents{};
+  SharePart share{};
 
+  /// Returns the kind of request whose probes it reaches. A ShareFetch that has acknowledgements
+  /// counts as a ShareAcknowledge, so that a fault finds each acknowledgement at the same probes.
+  protocol::ApiKey role() const {
+    return share.acks.empty() ? api : protocol::ApiKey::share_acknowledge;
+  }
+  bool is_fetch() const {
+    return api == protocol::ApiKey::fetch || api == protocol::ApiKey::share_fetch;
+  }
   bool is_commit() const {
     return api == protocol::ApiKey::offset_commit || api == protocol::ApiKey::txn_offset_commit;
   }
@@ -184,6 +195,7 @@ class WireLog final : public ServerLog {
     Duration timeout{};
   };
   std::map<std::string, Session> sessions;  // The key is the id of a member of a classic group.
+  ShareLog shares;
   ClientTimeouts timeouts;
   std::optional<Time> first_delivery;
   Time last_transfer{};
@@ -197,9 +209,15 @@ class WireLog final : public ServerLog {
   void read_produce(Exchange& exchange, const Message& request);
   void read_fetch(Exchange& exchange, const Message& request);
   void read_fetched(Exchange& exchange, const Message& response);
+  void add_fetched(Exchange& exchange, OffsetSpan span, const codec::Records& records) const;
   void read_stored_offsets(Exchange& exchange, const Message& response);
   void read_batch_errors(Exchange& exchange, const Message& response);
   void note_committed(const std::vector<OffsetSpan>& offsets, Time sent);
+  // share_wire.cc has these.
+  void read_share_request(Exchange& exchange, const Message& request);
+  void read_share_response(Exchange& exchange, const Message& response);
+  std::optional<protocol::ErrorCode> result_of(const ShareAck& ack, protocol::ApiKey api,
+                                               const Message& response) const;
 
   Identity identity_;
   std::map<Uuid, std::string> topics_;

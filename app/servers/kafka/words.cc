@@ -40,6 +40,33 @@ std::string response_in(const Exchange& exchange) {
   return exchange.is_acknowledged() ? "acknowledged" : "no response";
 }
 
+/// Returns the first of `parts`, and the number of the others.
+std::string first_ranges_of(std::vector<std::string> parts) {
+  constexpr std::ptrdiff_t ranges_max = 3;
+  if (const std::ptrdiff_t more = std::ssize(parts) - ranges_max; more > 1) {
+    parts.resize(ranges_max);
+    parts.push_back(counted(more, "more range"));
+  }
+  return listed(parts);
+}
+
+std::string share_action_in(const Exchange& exchange) {
+  std::map<std::string_view, std::vector<std::string>> by_verb;
+  for (const ShareAck& ack : exchange.share.acks)
+    by_verb[ack.verb()].push_back(records_text(ack.first, ack.last) + " of " + ack.partition);
+  std::vector<std::string> acquired;
+  for (const OffsetSpan& span : exchange.offsets)
+    acquired.push_back(records_text(span.first, span.end - 1) + " of " + span.partition +
+                       (span.attempt > 1 ? fmt::format(" (attempt {})", span.attempt) : ""));
+
+  std::vector<std::string> parts;
+  for (const auto& [verb, ranges] : by_verb)
+    parts.push_back(fmt::format("{} {}", verb, first_ranges_of(ranges)));
+  if (!acquired.empty()) parts.push_back("acquired " + first_ranges_of(acquired));
+  if (exchange.share.closes_session) parts.emplace_back("closed its share session");
+  return parts.empty() ? "acknowledged no record" : fmt::format("{}", fmt::join(parts, ", and "));
+}
+
 /// Describes what the program did in an exchange, for example "committed offset 20 of in-0".
 std::string action_in(const Exchange& exchange) {
   std::vector<std::string> parts;
@@ -60,6 +87,8 @@ std::string action_in(const Exchange& exchange) {
       action = "sent " + listed(parts) +
                (exchange.acks == -1 ? "" : fmt::format(" with acks={}", exchange.acks));
       break;
+    case ApiKey::share_fetch:
+    case ApiKey::share_acknowledge: action = share_action_in(exchange); break;
     case ApiKey::offset_commit: action = "committed " + offsets_text(exchange.offsets); break;
     case ApiKey::txn_offset_commit:
       action = "added " + offsets_text(exchange.offsets) + " to its transaction";
@@ -90,7 +119,7 @@ reports::Operation operation_of(const ProcessTrace& seen, const Exchange& exchan
   return {
       .lane = seen.starts[exchange.start].node,
       // A fetch may have waited long for its records.
-      .begin = exchange.api == ApiKey::fetch ? end : exchange.sent,
+      .begin = exchange.is_fetch() && exchange.share.acks.empty() ? end : exchange.sent,
       .end = end,
       .text = action_in(exchange),
       .outcome = exchange.is_acknowledged() ? checkers::Outcome::ok : checkers::Outcome::indefinite,
@@ -134,6 +163,10 @@ Explanation last_responses(const WireTrace& seen) {
 
 std::string request_text(const Exchange& exchange) {
   if (exchange.is_commit()) return "its commit of " + offsets_text(exchange.offsets);
+  std::vector<std::string> ranges;
+  for (const ShareAck& ack : exchange.share.acks)
+    ranges.push_back(records_text(ack.first, ack.last) + " of " + ack.partition);
+  if (!ranges.empty()) return "its acknowledgement of " + first_ranges_of(ranges);
   if (exchange.batches.empty()) return fmt::format("its {} request", to_string(exchange.api));
   return "its send to " + exchange.batches.front().partition;
 }
@@ -176,6 +209,8 @@ ExplainedWarning explain_aborted_input(const WireTrace& seen, const Expectation&
       "it wrote " + quoted_bytes(surplus.front().id) + " for an input that was never committed";
   Explanation cause{example + ", because it fetches with isolation.level=read_uncommitted",
                     &mistakes::read_uncommitted};
+  if (!wire_of(seen).reads_uncommitted)
+    cause = {example + ", because its share group has share.isolation.level=read_uncommitted"};
   if (!seen.client.reads_aborted)
     cause = {example + ". It asks for read_committed, so " + wire_of(seen).library_text() +
                  " should have dropped that input",
@@ -191,6 +226,10 @@ std::optional<ExplainedWarning> explain_stopped_commits(
   if (last == seen.inputs().input.rend()) return std::nullopt;
 
   const std::string& partition = last->receipt.queue;
+  if (wire_of(seen.wire()).shares.reads(partition))
+    return ExplainedWarning{"the program has stopped acknowledging",
+                            {fmt::format("record {} of {} is still not acknowledged",
+                                         last->receipt.position, partition)}};
   return ExplainedWarning{
       "the program has stopped committing",
       {fmt::format("its offset of {} stays at {}, and its input ends at {}", partition,
@@ -228,7 +267,7 @@ std::string hint_from_brokers(const Program& program,
 LoggedRequest WireLog::request(const AppTrace& trace, std::size_t index) const {
   const Exchange& one = exchanges.at(index);
   return {&one,
-          probes_of(one.api),
+          probes_of(one.role()),
           one.occurrence,
           request_text(one),
           one.responded,
@@ -274,6 +313,7 @@ ServerLog::Hint WireLog::hint(const Program& program, const AppTrace& trace) con
 void WireLog::add_use(const AppTrace&, ChannelUse& use) const {
   use.missing_topics.insert(missing_topics.begin(), missing_topics.end());
   for (const auto& [reader, position] : positions) use.inputs.insert(topic_in(reader.second));
+  for (const auto& [topic, group] : shares.group_of) use.inputs.insert(topic);
 
   const auto has_id = [](const checkers::OutputRecord& record) { return !record.inputs.empty(); };
   for (const Exchange& exchange : exchanges) {

@@ -35,6 +35,8 @@ std::pair<WireLog::Message, WireLog::Message> exchange_of_one_partition(protocol
     message_as<AddPartitionsToTxnRequest>(request).v3_and_below_topics = {{"t", {0}}};
   if (api == ApiKey::fetch)
     message_as<FetchResponse>(response).responses.emplace_back().partitions.resize(1);
+  if (api == ApiKey::share_acknowledge)
+    message_as<ShareAcknowledgeResponse>(response).responses.emplace_back().partitions.resize(1);
   if (api == ApiKey::list_offsets)
     message_as<ListOffsetsResponse>(response).topics.emplace_back().partitions.resize(1);
   if (api == ApiKey::offset_fetch)
