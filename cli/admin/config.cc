@@ -17,6 +17,7 @@ using nlohmann::ordered_json;
 
 Result<ConfigResource> parse_resource(const ConfigOptions& options) {
   if (options.kind == "topic") return ConfigResource{ResourceType::topic, options.name};
+  if (options.kind == "group") return ConfigResource{ResourceType::group, options.name};
   if (options.name == "default") return ConfigResource{ResourceType::broker, ""};
   TRY(parse_number("a broker's number or 'default'", options.name));
   return ConfigResource{ResourceType::broker, options.name};

@@ -1,4 +1,4 @@
-// Implements `faultline config get | set | unset (topic NAME | broker ID|default)`.
+// Implements `faultline config get | set | unset (topic NAME | group NAME | broker ID|default)`.
 #pragma once
 
 #include <cstdint>
@@ -14,8 +14,8 @@ struct ConfigOptions {
 
   ClientOptions client;
   Action action = Action::get;
-  std::string kind;  // The kind of resource: "topic" or "broker".
-  std::string name;  // A topic name, a broker id, or "default" for the settings of all brokers.
+  std::string kind;  // The kind of resource: "topic", "group" or "broker".
+  std::string name;  // A topic, a group, a broker id, or "default" for all brokers.
   /// `set` takes NAME=VALUE pairs, and `unset` takes names. `get` shows only the named settings, or
   /// all settings if the list is empty.
   std::vector<std::string> settings;

@@ -62,7 +62,8 @@ ClientResult<Offsets> reachable_ends(const Administration& cluster,
 /// Returns a row for each partition that is assigned or has an offset. The end and the lag are null
 /// if the partition's leader does not respond.
 ClientResult<Listing> lag_listing(const Administration& cluster, const GroupDescription& group,
-                                  const Offsets& committed) {
+                                  const std::string& id) {
+  const Offsets committed = TRY(GroupAdmin(cluster.admin).offsets(id, cluster.deadline()));
   std::map<TopicPartition, std::string> owners;
   PartitionSet partitions;
   for (const auto& [partition, offset] : committed) partitions.insert(partition);
@@ -86,12 +87,36 @@ ClientResult<Listing> lag_listing(const Administration& cluster, const GroupDesc
   return listing;
 }
 
+/// The same for a share group, whose members share partitions. Its lag leaves out the finished
+/// records after the start offset, so only the coordinator knows it.
+ClientResult<Listing> share_lag_listing(const Administration& cluster,
+                                        const GroupDescription& group, const std::string& id) {
+  auto offsets = TRY(GroupAdmin(cluster.admin).share_offsets(id, cluster.deadline()));
+  PartitionSet partitions;
+  std::map<TopicPartition, int> members;
+  for (const auto& [partition, offset] : offsets) partitions.insert(partition);
+  for (const GroupDescription::Member& member : group.members) {
+    partitions.insert(member.assignment.begin(), member.assignment.end());
+    for (const TopicPartition& partition : member.assignment) ++members[partition];
+  }
+
+  const Offsets ends = TRY(reachable_ends(cluster, partitions));
+  const auto if_known = [](std::int64_t value) {
+    return value < 0 ? ordered_json() : ordered_json(value);
+  };
+  Listing listing({"topic", "partition", "start", "end", "lag", "members"});
+  for (const TopicPartition& partition : partitions)
+    listing.add({partition.topic, partition.partition, if_known(offsets[partition].start_offset),
+                 cell_of(ends, partition), if_known(offsets[partition].lag), members[partition]});
+  return listing;
+}
+
 /// Returns null if the lag of any committed offset is unknown, because a partial sum would make the
 /// lag look too small.
 ordered_json total_lag(const Listing& offsets) {
   std::int64_t sum = 0;
   for (const ordered_json& row : offsets.rows()) {
-    if (row.at("committed").is_null()) continue;
+    if (row.contains("committed") && row.at("committed").is_null()) continue;
     if (row.at("lag").is_null()) return nullptr;
     sum += row.at("lag").get<std::int64_t>();
   }
@@ -101,8 +126,9 @@ ordered_json total_lag(const Listing& offsets) {
 ClientResult<ExitCode> describe_group(const Administration& cluster, const GroupOptions& options) {
   GroupAdmin groups(cluster.admin);
   const GroupDescription group = TRY(groups.describe(options.group, cluster.deadline()));
-  const Offsets committed = TRY(groups.offsets(options.group, cluster.deadline()));
-  const Listing offsets = TRY(lag_listing(cluster, group, committed));
+  const Listing offsets =
+      TRY(group.summary.type == "share" ? share_lag_listing(cluster, group, options.group)
+                                        : lag_listing(cluster, group, options.group));
 
   const GroupSummary& summary = group.summary;
   Listing head({"group", "type", "protocol", "state", "coordinator", "assignor", "epoch", "lag"});
@@ -112,14 +138,29 @@ ClientResult<ExitCode> describe_group(const Administration& cluster, const Group
   return ExitCode::ok;
 }
 
+ClientResult<PartitionOutcomes> delete_group_offsets(const Administration& cluster,
+                                                     const GroupOptions& options) {
+  GroupAdmin groups(cluster.admin);
+  const PartitionSet partitions = TRY(existing_partitions(cluster, options.partitions));
+  if (TRY(groups.describe(options.group, cluster.deadline())).summary.type != "share")
+    return groups.remove_offsets(options.group, partitions, cluster.deadline());
+
+  for (const std::string& name : options.partitions) {
+    if (name.find(':') != std::string::npos)
+      return Error(Errc::invalid_argument,
+                   "--topic: a share group forgets only whole topics, got '" + name + "'");
+  }
+  TRY(groups.remove_share_offsets(options.group, options.partitions, cluster.deadline()));
+  PartitionOutcomes outcomes;
+  for (const TopicPartition& partition : partitions) outcomes[partition] = {};
+  return outcomes;
+}
+
 ClientResult<ExitCode> delete_group(const Administration& cluster, const GroupOptions& options) {
   GroupAdmin groups(cluster.admin);
-  if (!options.partitions.empty()) {
-    const PartitionSet partitions = TRY(existing_partitions(cluster, options.partitions));
-    const PartitionOutcomes outcomes =
-        TRY(groups.remove_offsets(options.group, partitions, cluster.deadline()));
-    return print_outcomes(outcomes, "offset deleted", options.json);
-  }
+  if (!options.partitions.empty())
+    return print_outcomes(TRY(delete_group_offsets(cluster, options)), "offset deleted",
+                          options.json);
 
   TRY(groups.remove(options.group, cluster.deadline()));
   Listing done({"group", "outcome"});

@@ -29,7 +29,8 @@ struct GroupOptions {
   std::string state;                    // `list` shows only the groups in this state.
   std::vector<std::string> partitions;  // Each element is TOPIC or TOPIC:PARTITION.
   ResetTarget target;
-  bool execute = false;  // If this is false, reset-offsets only shows what it would do.
+  bool execute = false;   // If this is false, reset-offsets only shows what it would do.
+  bool is_share = false;  // A group that reset-offsets creates is a share group.
   bool json = false;
 };
 

@@ -99,14 +99,25 @@ ClientResult<Offsets> plan_reset(const Administration& cluster, const GroupOptio
 }
 
 /// Fails if the group has members. The coordinator would also refuse the reset, but only with
-/// UNKNOWN_MEMBER_ID, and not in a dry run.
-ClientResult<> require_no_members(GroupAdmin& groups, const std::string& id, Time deadline) {
+/// UNKNOWN_MEMBER_ID, and not in a dry run. Returns: its type, or an empty text for a new group.
+ClientResult<std::string> type_of_empty_group(GroupAdmin& groups, const std::string& id,
+                                              Time deadline) {
   const ClientResult<GroupDescription> group = groups.describe(id, deadline);
   if (!group && group.error().code != protocol::ErrorCode::group_id_not_found) return group.error();
   if (group && !group->members.empty())
     return ClientError(protocol::ErrorCode::non_empty_group,
                        "stop the members of " + id + " first");
-  return {};
+  return group ? group->summary.type : std::string();
+}
+
+ClientResult<Offsets> start_offsets_of(GroupAdmin& groups, const std::string& id, Time deadline) {
+  Offsets starts;
+  for (const auto& [partition, found] : TRY(groups.share_offsets(id, deadline))) {
+    if (found.error != protocol::ErrorCode::none)
+      return ClientError(found.error, to_string(partition));
+    if (found.start_offset >= 0) starts[partition] = found.start_offset;
+  }
+  return starts;
 }
 
 }  // namespace
@@ -114,10 +125,18 @@ ClientResult<> require_no_members(GroupAdmin& groups, const std::string& id, Tim
 ClientResult<ExitCode> reset_offsets(const Administration& cluster, const GroupOptions& options) {
   const std::int64_t timestamp = TRY(timestamp_of(options.target, cluster.clock.wall_now()));
   GroupAdmin groups(cluster.admin);
-  TRY(require_no_members(groups, options.group, cluster.deadline()));
-  const Offsets committed = TRY(groups.offsets(options.group, cluster.deadline()));
+  const std::string type = TRY(type_of_empty_group(groups, options.group, cluster.deadline()));
+  const bool is_share = type.empty() ? options.is_share : type == "share";
+  if (options.is_share && !is_share)
+    return Error(Errc::invalid_argument, "--share: " + options.group + " is a consumer group");
+
+  Offsets committed;
+  if (!is_share) committed = TRY(groups.offsets(options.group, cluster.deadline()));
+  if (type == "share") committed = TRY(start_offsets_of(groups, options.group, cluster.deadline()));
   const Offsets planned = TRY(plan_reset(cluster, options, timestamp, committed));
-  if (options.execute) TRY(groups.set_offsets(options.group, planned, cluster.deadline()));
+  if (options.execute)
+    TRY(is_share ? groups.set_share_offsets(options.group, planned, cluster.deadline())
+                 : groups.set_offsets(options.group, planned, cluster.deadline()));
 
   Listing listing({"topic", "partition", "old", "new"});
   for (const auto& [partition, offset] : planned)

@@ -164,6 +164,8 @@ void add_reset_options(CLI::App& reset, GroupOptions& options) {
   add_partitions(reset, options.partitions,
                  "Default: all partitions for which the group has offsets");
   CLI::Option* execute = reset.add_flag("--execute", options.execute, "Commit the new offsets");
+  reset.add_flag("--share", options.is_share,
+                 "If the group does not exist yet, make it a share group");
   reset.add_flag("--dry-run")
       ->description("Only print the new offsets (default)")
       ->excludes(execute);
@@ -184,7 +186,7 @@ void add_reset_options(CLI::App& reset, GroupOptions& options) {
 void add_group(CLI::App& app, GroupOptions& options, Command& command) {
   using Action = GroupOptions::Action;
   CLI::App* sub =
-      add_noun(app, "group", "List, describe or delete consumer groups, or reset their offsets");
+      add_noun(app, "group", "List, describe, reset or delete consumer groups and share groups");
   const auto add = [&](const char* name, const char* what, Action action) {
     CLI::App* verb = add_verb(*sub, name, what, options, command, action, &group_command);
     if (action != Action::list) verb->add_option("GROUP", options.group)->required();
@@ -199,9 +201,10 @@ void add_group(CLI::App& app, GroupOptions& options, Command& command) {
   add_reset_options(*add("reset-offsets", "Choose where a group without members resumes reading",
                          Action::reset_offsets),
                     options);
-  add_partitions(*add("delete", "Delete a group without members, and its offsets", Action::remove),
-                 options.partitions,
-                 "Delete only these offsets; the group may have members that read other topics");
+  add_partitions(
+      *add("delete", "Delete a group without members, and its offsets", Action::remove),
+      options.partitions,
+      "Delete only these offsets; a consumer group may have members that read other topics");
 }
 
 void add_transaction(CLI::App& app, TransactionOptions& options, Command& command) {
@@ -243,14 +246,14 @@ void add_transaction(CLI::App& app, TransactionOptions& options, Command& comman
 void add_config(CLI::App& app, ConfigOptions& options, Command& command) {
   using Action = ConfigOptions::Action;
   CLI::App* sub =
-      add_noun(app, "config", "Get, set or unset the configuration of a topic or of brokers");
+      add_noun(app, "config", "Get, set or unset the configuration of a topic, a group or brokers");
   const auto add = [&](const char* name, const char* what, Action action) {
     CLI::App* verb = add_verb(*sub, name, what, options, command, action, &config);
-    verb->add_option("KIND", options.kind, "topic or broker")
+    verb->add_option("KIND", options.kind, "topic, group or broker")
         ->required()
-        ->check(CLI::IsMember({"topic", "broker"}));
+        ->check(CLI::IsMember({"topic", "group", "broker"}));
     verb->add_option("NAME", options.name,
-                     "A topic; a broker's number, or 'default' for all brokers")
+                     "A topic; a group; a broker's number, or 'default' for all brokers")
         ->required();
     CLI::Option* rest = verb->add_option("SETTINGS", options.settings)
                             ->type_name(action == Action::set ? "KEY=VALUE" : "KEY");

@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "cli/client/consume_shared.h"
 #include "cli/client/interruptible.h"
 #include "cli/client/record_printer.h"
 #include "cli/client/record_source.h"
@@ -37,16 +38,14 @@ Result<Position> parse_position(std::string_view text) {
                    std::string(text) + "'");
 }
 
-/// Prints the error that causes a retry, unless it is the same as the previous error.
-void report_retry(ClientSession& session, const ClientError& error, std::string& told) {
-  const std::string text = to_string(error);
-  if (text != std::exchange(told, text)) static_cast<void>(session.fail(text + "; trying again"));
-}
-
 /// Prints at most `left` records. A negative value means no limit.
 ExitCode print_records(ClientSession& session, RecordSource& source, const RecordPrinter& printer,
                        std::int64_t left) {
   const auto give_up = [&](const ClientError& error) {
+    if (error.code == protocol::ErrorCode::inconsistent_group_protocol ||
+        error.code == protocol::ErrorCode::group_id_not_found)
+      return session.fail(to_string(error) +
+                          "; `faultline group list` shows the group's type for --group-protocol");
     return error.is_cancelled() ? ExitCode::ok : session.fail(error);
   };
   if (const ClientResult<> begun = source.begin(); !begun) return give_up(begun.error());
@@ -89,8 +88,9 @@ Result<GroupProtocol> parse_group_protocol(const std::string& text) {
   if (text == "classic") return GroupProtocol::classic;
   if (text == "cooperative") return GroupProtocol::cooperative;
   if (text == "consumer") return GroupProtocol::consumer;
-  return Error(Errc::invalid_argument,
-               "--group-protocol: expected classic, cooperative or consumer, got '" + text + "'");
+  return Error(
+      Errc::invalid_argument,
+      "--group-protocol: expected classic, cooperative, consumer or share, got '" + text + "'");
 }
 
 Result<RecordSource::Config> configure_source(const ConsumeOptions& options,
@@ -102,6 +102,9 @@ Result<RecordSource::Config> configure_source(const ConsumeOptions& options,
   config.consumer.isolation = TRY(parse_isolation(options.isolation_level));
   config.consumer.offset_reset =
       config.from.kind == Position::Kind::earliest ? OffsetReset::earliest : OffsetReset::none;
+  if (options.group_protocol == "share") return config;
+  if (!options.acknowledge.empty())
+    return Error(Errc::invalid_argument, "--acknowledge requires --group-protocol share");
   if (!options.group.has_value()) return config;
 
   GroupConfig& group = config.group.emplace();
@@ -122,6 +125,8 @@ ExitCode consume(const ConsumeOptions& options) {
     if (!config) return session.usage(config.error().detail);
     const Result<RecordPrinter> printer = RecordPrinter::of(options.format);
     if (!printer) return session.usage(printer.error().detail);
+    if (options.group_protocol == "share")
+      return consume_shared(session, env, options, config->from, *printer);
 
     RecordSource source(session, env, options, *config);
     // An interrupt ends the command as the end of the input would.

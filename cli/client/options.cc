@@ -53,8 +53,12 @@ void add_consume(CLI::App& app, ConsumeOptions& options, Command& command) {
                                        "offsets (else at --from), and commit")
                            ->excludes("--partition");
   sub->add_option("--group-protocol", options.group_protocol,
-                  "classic, cooperative or consumer (KIP-848)")
+                  "classic, cooperative, consumer (KIP-848), or share for a share group")
       ->capture_default_str()
+      ->needs(group);
+  sub->add_option("--acknowledge", options.acknowledge,
+                  "What a member of a share group does with each printed record; default: accept")
+      ->check(CLI::IsMember({"accept", "release", "reject"}))
       ->needs(group);
   sub->add_option("--instance-id", options.instance_id,
                   "Be a static member, whose partitions wait while it restarts")
@@ -68,13 +72,16 @@ void add_consume(CLI::App& app, ConsumeOptions& options, Command& command) {
                 "Stop at the end offsets that the partitions had when the command started");
   sub->add_option("-f,--format", options.format,
                   "%v value, %k key, %o offset, %p partition, %t topic, %T timestamp, %e leader "
-                  "epoch, %h headers, \\n \\t")
+                  "epoch, %h headers, %d delivery count, \\n \\t")
       ->capture_default_str();
 
   sub->footer(
       "Exit status: 0 done or interrupted, 1 refused, 2 bad usage, 5 internal error, 6 no broker "
       "reached.");
-  sub->callback([&] { command = [&] { return consume(options); }; });
+  sub->callback([&, sub] {
+    options.has_isolation_level = sub->count("--isolation-level") > 0;
+    command = [&] { return consume(options); };
+  });
 }
 
 }  // namespace

@@ -24,9 +24,9 @@ class RecordPrinter {
     for (std::size_t i = 0; i < format.size(); ++i) {
       const char next = i + 1 < format.size() ? format[i + 1] : '\0';
       if (format[i] == '%') {
-        if (std::string_view("vkopTteh%").find(next) == std::string_view::npos || next == '\0') {
+        if (std::string_view("vkopTtehd%").find(next) == std::string_view::npos || next == '\0') {
           return Error(Errc::invalid_argument,
-                       "--format: expected one of v k o p t T e h % after '%'");
+                       "--format: expected one of v k o p t T e h d % after '%'");
         }
         printer.parts_.push_back({true, next});
         ++i;
@@ -40,10 +40,13 @@ class RecordPrinter {
     return printer;
   }
 
-  void print(const client::ConsumerRecord& record) const {
+  /// Only a share group counts deliveries.
+  void print(const client::ConsumerRecord& record, int delivery_count = 1) const {
     std::string line;
     for (const Part& part : parts_) {
-      if (part.is_field) {
+      if (part.is_field && part.character == 'd') {
+        line += std::to_string(delivery_count);
+      } else if (part.is_field) {
         append(line, part.character, record);
       } else {
         line += part.character;

@@ -127,6 +127,13 @@ Result<> check_saved_history(checkers::HistoryFile file, const FileTask& task,
     describe_log(file, outcome);
     add_unasked(file.log, *guarantees.log, outcome);
   }
+  if (!file.log.shares.groups.empty()) {
+    parts.emplace_back("share groups");
+    const checkers::ShareTotals& did = outcome.verdict.shares;
+    outcome.said.push_back(fmt::format(
+        "share groups  {} records: {} accepted, {} rejected, {} in doubt, {} out of attempts",
+        did.records, did.accepted, did.rejected, did.in_doubt, did.exhausted));
+  }
   if (file.sessions) {
     parts.emplace_back("sessions");
     describe_sessions(*file.sessions, outcome);

@@ -98,6 +98,7 @@ PURE = [
     "broker/compaction",
     "broker/coordinator/common",
     "broker/coordinator/group",
+    "broker/share/delivery",
     "broker/coordinator/transaction",
     "broker/config",
     "checkers",

@@ -30,6 +30,8 @@ usage: ./dev bench NAME [OPTIONS]
   bench image [--runs 5]          the container image's size, idle memory and time to the first
                                   record, beside Apache Kafka; needs root and Debian 12
   bench partitions [--dir DIR]    what 10,000 idle partitions cost three brokers
+  bench shares [--alone]          share groups: processor time for a record, and the pause after a
+                                  kill, beside Apache Kafka or alone
   bench zookeeper [--alone]       costs, failover and a million znodes, beside Apache ZooKeeper or
                                   alone
   bench hunt [--budget 10m]       seeds and seconds until a blind hunt finds each known bug, by
@@ -78,7 +80,7 @@ cmd_bench() {
     exec "$PYTHON" -B "$ROOT/tests/bench/shrink" \
       --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
   fi
-  if [[ ${1:-} == costs || ${1:-} == partitions ]]; then
+  if [[ ${1:-} == costs || ${1:-} == partitions || ${1:-} == shares ]]; then
     need kcat python3 python3-confluent-kafka openssl valgrind
     build_program
     exec "$PYTHON" -B "$ROOT/tests/bench/versus" \

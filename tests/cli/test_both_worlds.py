@@ -15,6 +15,7 @@ NAMES = (
     "network/isolated-leader",
     "groups/paused-consumer",
     "transactions/zombie-producer",
+    "shares/share-crashes",
     "zookeeper/isolated-leader",
     "zookeeper/flaky-network",
     "zookeeper/lock-without-fencing",

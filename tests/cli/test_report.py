@@ -136,3 +136,20 @@ def test_ci_gets_what_the_exit_status_says():
         "::error" not in call("check", histories[0], "--no-github", status=1, github="true").stderr
     )
     call("run", UNCLEAN, "--junit", "ci", status=2)
+
+
+def test_the_report_of_a_share_group_has_the_life_of_the_wrong_record():
+    history = CORPUS / "share-renewed.jsonl"
+    text = faultline("check", history, "--out", "queue", status=1).stdout
+    page = pathlib.Path("queue/report.html").read_text()
+    summary = page.split('id="summary-data">')[1].split("</script>")[0]
+    steps = json.loads(summary)["life"]["steps"]
+    holds = [(it["who"], it["ending"], it["is_offending"]) for it in steps if it["ending"]]
+    assert holds == [
+        ("process 1", "its lock ran out at 0.181000 s", False),
+        ("process 2", "ACCEPT succeeded at 0.155000 s", True),
+    ]
+    assert "<td>RENEW succeeded</td>" in page
+    assert "process 1: RENEW succeeded" in text
+    # No other format has these lines, and the rest of the history would be valid.
+    faultline("convert", history, "--to", "jsonl", status=2)

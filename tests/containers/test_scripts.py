@@ -68,6 +68,11 @@ def broker(tmp_path_factory):
         yield container
 
 
+def test_a_group_gets_a_setting(broker):
+    broker.tool("kafka-configs --alter --group g --add-config share.auto.offset.reset=earliest")
+    assert "reset=earliest" in broker.tool("kafka-configs --describe --group g")
+
+
 def test_a_topic_is_created_changed_and_deleted(broker):
     create = "kafka-topics --create --topic=a --partition 2 --config segment.ms=9000"
     assert broker.tool(create) == "Created topic a.\n"

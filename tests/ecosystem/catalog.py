@@ -19,6 +19,7 @@ from ecosystem import (
     refusals,
     security,
     servers,
+    share_groups,
     streams,
     suites,
     system_tests,
@@ -41,6 +42,7 @@ class EcosystemTest:
     nodes: tuple = NODES
     zookeeper: bool = False  # three servers of it run too
     cluster: type = None  # of secured.py, which only Faultline has
+    kafkas_settings: tuple = ()  # of parts that only Apache Kafka has
 
     def has_servers(self):
         """If not, the test gets the program and a folder, and has no verdict of Apache's."""
@@ -57,6 +59,7 @@ TESTS = {
         "[listed](protocol-differences.md)",
         compare.SETTINGS,
         nodes=(1,),
+        kafkas_settings=compare.KAFKAS_SETTINGS,
     ),
     "refusals": EcosystemTest(
         refusals.after_refusals,
@@ -73,8 +76,13 @@ TESTS = {
         partial(suites.franz_go, "-test.run=^TestTxnEtl$"),
         "TestTxnEtl: such chains in transactions",
     ),
+    "franz-go-share": EcosystemTest(
+        partial(suites.franz_go, "-test.run=Share"),
+        "TestShareGroupETL and its other tests of share groups",
+        suites.FRANZ_GO_SETTINGS,
+    ),
     "franz-go-rest": EcosystemTest(
-        partial(suites.franz_go, "-test.skip=^(TestGroupETL|TestTxnEtl)$"),
+        partial(suites.franz_go, "-test.skip=^(TestGroupETL|TestTxnEtl)$|Share"),
         "all other tests of its package kgo, of which many need no broker",
     ),
     "kafka-python": EcosystemTest(
@@ -143,10 +151,26 @@ TESTS = {
         "`kafka-topics.sh`, `kafka-reassign-partitions.sh`, `kafka-configs.sh`, "
         "`kafka-get-offsets.sh`",
     ),
+    "share-java": EcosystemTest(
+        partial(share_groups.work, share_groups.java),
+        "Java share consumers in both acquire modes accept, release, reject and renew: delivery "
+        "counts and dead letters are exact, and kills lose no record",
+    ),
+    "share-confluent-kafka": EcosystemTest(
+        partial(share_groups.work, share_groups.confluent_kafka),
+        f"the same with {security.CONFLUENT_KAFKA.replace('==', ' ')} (librdkafka), in one mode "
+        "and without renewal",
+    ),
+    "share-tools": EcosystemTest(
+        share_groups.tools,
+        "`kafka-share-groups.sh` lists, describes, resets and deletes; ConsoleShareConsumer, "
+        "VerifiableShareConsumer, ShareConsumerPerformance",
+    ),
     "franz-go-secure": EcosystemTest(
         security.franz_go,
         "the tests of franz-go's package kgo over mutual TLS, as a user with ACLs; its tests of "
         "SCRAM",
+        suites.FRANZ_GO_SETTINGS,
         cluster=ManyListeners,
     ),
     "security-tools": EcosystemTest(

@@ -8,13 +8,11 @@ three causes.
 import contextlib
 import os
 import signal
-from pathlib import Path
 
 from bench.versus.clusters import Kafka, wait_for
-from bench.versus.java import fetch_jars
 from ecosystem.differential.batches import batch
+from ecosystem.differential.compare import kafkas_messages
 from ecosystem.differential.dialogue import Dialogue, has_no_error
-from ecosystem.differential.messages import Messages
 from ecosystem.fixture import expect
 
 UNKNOWN_TOPIC, NOT_LEADER, NOT_ENOUGH_REPLICAS, OUT_OF_ORDER = 3, 6, 19, 45
@@ -62,7 +60,7 @@ def create(broker, topic, replicas, minimum):
 def after_refusals(fixture):
     cluster = fixture.cluster
     expected = IN_KAFKA if isinstance(cluster, Kafka) else IN_FAULTLINE
-    messages = Messages(next(Path(fetch_jars().class_path).parent.glob("kafka-clients-*.jar")))
+    messages = kafkas_messages()
     with (
         contextlib.closing(Dialogue(cluster.addresses[1], messages, "one")) as one,
         contextlib.closing(Dialogue(cluster.addresses[2], messages, "two")) as two,

@@ -7,6 +7,8 @@ from xml.etree import ElementTree
 from ecosystem.fixture import HOME, expect, prepare
 
 FRANZ_GO = "1.22.3"
+# As in franz-go's own CI: TestShareGroupETL may release a record more than five times.
+FRANZ_GO_SETTINGS = ("group.share.delivery.count.limit=10",)
 KAFKA_PYTHON = "3.0.13"
 SUITE_SECONDS = 1200
 # These tests of kafka-python need the broker that its suite would start, and fail on a cluster of

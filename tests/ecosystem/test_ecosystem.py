@@ -33,7 +33,7 @@ def make_cluster(system, program, folder, test):
         program,
         folder,
         fetch_jars(),
-        ("transaction.max.timeout.ms=3600000", *settings),
+        ("transaction.max.timeout.ms=3600000", *settings, *test.kafkas_settings),
         OPTIONS,
         test.nodes,
     )

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "broker/config/group_config.h"
 #include "broker/coordinator/group/group_machine.h"
 #include "broker/protocol/consumer_protocol.h"
 
@@ -23,6 +24,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   while (!rest.empty()) {
     const Bytes key = next();
     const Bytes value = next();
+    ENSURE(reset_duration_ms("by_duration:" + std::string(as_text(key))).value_or(0) >= 0);
     (void)machine.replay({key, value.empty() ? std::nullopt : std::optional(value)});
   }
 
@@ -41,6 +43,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       step,
       {"g", 10'000, 1000, "", {}, "consumer", {{"range", protocol::encode_subscription({})}}, {}},
       {}, machine.deferred().open());
+  (void)machine.share_heartbeat(step, {"g", "new", 0, {}, std::vector<std::string>{"t"}}, {});
+  machine.share_state(step, protocol::WriteShareGroupStateRequest{
+                                "g", {{partition.topic_id, {{0, 1, 1, 2, -1, {{3, 9, 2, 1}}}}}}});
+  machine.describe_share(step, "g");
+  machine.describe_starts(step, {"g"});
   machine.describe_classic("g", 0);
   machine.describe_consumer(step, "g");
   for (int month = 0; month < 4; ++month) {

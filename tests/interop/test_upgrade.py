@@ -2,7 +2,7 @@
 groups and transactions.
 
 The cluster begins with metadata.version.max=1. FAULTLINE_PREVIOUS names an older program to begin
-with.
+with. The second test does the same from level 3, which has no share groups.
 """
 
 import json
@@ -12,15 +12,17 @@ import subprocess
 import threading
 import unittest
 
+import pytest
 from cluster import Cluster
 from confluent_kafka import Producer
+from scraping import Scrape, eventually
 
-from support.program import FAULTLINE
+from support.program import FAULTLINE, faultline
 
 
-def older_cluster():
+def older_cluster(level=1):
     previous = os.environ.get("FAULTLINE_PREVIOUS", FAULTLINE)
-    return Cluster(3, "metadata.version.max=1", program=previous)
+    return Cluster(3, f"metadata.version.max={level}", program=previous)
 
 
 def install_new_program(cluster):
@@ -93,3 +95,35 @@ class Upgrade(unittest.TestCase):
                 subprocess.run(command, capture_output=True, text=True, timeout=60).stdout.split(),
                 sent + ["last"],
             )
+
+
+@pytest.mark.nightly
+def test_share_groups_come_with_the_last_node_and_their_state_survives_restarts():
+    with older_cluster(3) as cluster:
+        address = cluster.address
+
+        def call(line, **options):
+            return faultline(*line.split(), "-b", address, **options)
+
+        def metric(name):
+            ports = [node["metrics"] for node in cluster.status["nodes"]]
+            return Scrape(*ports).values(f"faultline_sharegroup_{name}")
+
+        read = "consume jobs -g readers --from earliest --count 1"
+        work = "consume jobs -g workers --group-protocol share --count 1"
+        call("topic create jobs")
+        call("produce jobs", input="a\nb\nc\n")
+        call("config set group workers share.auto.offset.reset=earliest")
+        assert call(read).stdout == "a\n"
+
+        install_new_program(cluster)
+        for node in "123":
+            assert "unsupported" in call(work, status=None).stderr.lower()
+            cluster.run("restart", node)
+        assert call(read).stdout == "b\n"
+        assert eventually("share groups", lambda: call(work, status=None).stdout) == "a\n"
+
+        for node in "123":
+            cluster.run("restart", node)
+        assert call(work).stdout == "b\n"
+        eventually("the lag", lambda: (metric("start_offset"), metric("lag")) == ([2], [1]))

@@ -16,6 +16,7 @@ import costs
 import failover
 import load
 import partitions
+import shares
 from clusters import Failed, Faultline, Kafka
 from confluent_kafka import libversion
 from measurements import table
@@ -102,7 +103,7 @@ def parse_options():
     parser = argparse.ArgumentParser(prog="./dev bench", description=__doc__)
     parser.add_argument(
         "name",
-        choices=["versus", "cluster", "coordinators", "costs", "partitions"],
+        choices=["versus", "cluster", "coordinators", "costs", "partitions", "shares"],
         help="cluster: the measurements of `faultline_bench cluster` first",
     )
     parser.add_argument(
@@ -122,7 +123,10 @@ def parse_options():
         "--kills",
         type=int,
         default=20,
-        help="how often a leader is killed (20; one of Kafka at most twice)",
+        help="how often a leader is killed (20; one of Kafka at most twice; shares: at most 5)",
+    )
+    parser.add_argument(
+        "--records", type=int, default=1_000_000, help="shares: the records of one run (1000000)"
     )
     parser.add_argument("--json", action="store_true", help="print the measurements as JSON")
     options = parser.parse_args()
@@ -141,6 +145,7 @@ def main():
         "coordinators": coordinators.compare,
         "costs": costs.compare,
         "partitions": partitions.measure,
+        "shares": shares.compare,
     }
     measurements, notes = benchmarks.get(options.name, compare)(options)
     if options.json:

@@ -92,3 +92,17 @@ def describe(data):
             }
         )
     return batches
+
+
+def fields_of(content):
+    """The key, the value and the headers of one of the records that describe() returns, as text."""
+
+    def text():
+        length = read_unsigned(stream)
+        return None if length % 2 else stream.read(length // 2).decode()
+
+    stream = io.BytesIO(content)
+    for _ in ("attributes", "timestamp", "offset"):
+        read_unsigned(stream)
+    fields = {"key": text(), "value": text()}
+    return fields | {"headers": [f"{text()}={text()}" for _ in range(read_unsigned(stream) // 2)]}

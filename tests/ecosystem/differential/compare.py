@@ -8,6 +8,7 @@ and each entry of those tables has to be a difference.
 
 import contextlib
 import fnmatch
+import functools
 import json
 import os
 import re
@@ -20,6 +21,9 @@ from ecosystem.differential import (
     cases_decoder,
     cases_groups,
     cases_records,
+    cases_share_groups,
+    cases_share_records,
+    cases_share_sessions,
     cases_transactions,
 )
 from ecosystem.differential.dialogue import Dialogue, has_no_error
@@ -32,6 +36,9 @@ CASES = [
     *cases_groups.CASES,
     *cases_transactions.CASES,
     *cases_admin.CASES,
+    *cases_share_records.CASES,
+    *cases_share_sessions.CASES,
+    *cases_share_groups.CASES,
 ]
 KAFKAS_RESPONSES = Path(__file__).with_name("kafka.jsonl")
 PAGE = Path(__file__).parents[3] / "docs" / "broker" / "protocol-differences.md"
@@ -42,15 +49,28 @@ SETTINGS = (
     "transaction.state.log.min.isr=1",
     "transaction.state.log.num.partitions=1",
     "group.initial.rebalance.delay.ms=0",
+    "group.share.min.record.lock.duration.ms=1000",
+    f"group.share.max.size={cases_share_groups.MEMBERS_MAX}",
+    f"group.share.max.share.sessions={cases_share_sessions.SESSIONS_MAX}",
     # the records of the cases are years old
     "log.retention.ms=-1",
     "log.roll.ms=3000000000000",
 )
+KAFKAS_SETTINGS = (
+    "share.coordinator.state.topic.replication.factor=1",
+    "share.coordinator.state.topic.min.isr=1",
+    "share.coordinator.state.topic.num.partitions=1",
+)
+
+
+@functools.cache
+def kafkas_messages():
+    return Messages(next(Path(fetch_jars().class_path).parent.glob("kafka-clients-*.jar")))
 
 
 def collect(address):
     """Returns the responses by their labels."""
-    messages = Messages(next(Path(fetch_jars().class_path).parent.glob("kafka-clients-*.jar")))
+    messages = kafkas_messages()
     with contextlib.closing(Dialogue(address, messages, "start")) as d:
         for kind in (0, 1):
             d.until(has_no_error, "FindCoordinator", 3, key="start", key_type=kind)

@@ -25,16 +25,29 @@ BY_CHANCE = {
 }
 # Each value of such a field is replaced by the number of its first appearance in the case.
 NUMBERED = {"topic_id", "member_id", "leader", "producer_id"}
-WORDING = {"error_message", "batch_index_error_message", "documentation"}
-ORDERED = {"records", "contents", "synonyms", "record_errors"}
+WORDING = {
+    "error_message",
+    "acknowledge_error_message",
+    "batch_index_error_message",
+    "documentation",
+}
+ORDERED = {"records", "contents", "synonyms", "record_errors", "acquired_records", "headers"}
 
 
 class Dialogue:
     def __init__(self, address, messages, name):
         self.address, self.messages, self.name = address, messages, name
         self.responses, self._numbers, self._socket = {}, {}, None
+        self._others = []
+
+    def another(self):
+        """One more connection, which is closed with this one."""
+        self._others.append(Dialogue(self.address, self.messages, self.name))
+        return self._others[-1]
 
     def close(self):
+        for other in self._others:
+            other.close()
         if self._socket:
             self._socket.close()
         self._socket = None
@@ -90,9 +103,9 @@ class Dialogue:
             f"{api} in the case '{self.name}'", lambda: holds(self.call(api, version, **values))
         )
 
-    def topic(self, suffix="", partitions=1, **settings):
+    def topic(self, suffix="", partitions=1, prefix="", **settings):
         """Creates a topic. Returns its name and its id."""
-        name = self.name + suffix
+        name = prefix + self.name + suffix
         configs = [
             {"name": key.replace("_", "."), "value": str(value)} for key, value in settings.items()
         ]

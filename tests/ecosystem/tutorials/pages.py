@@ -57,6 +57,8 @@ PAGES = {
         typed_as={"history.json: valid": "sed -i 4s/ok/info/ history.json && {}"},
     ),
     "broker": Page("docs/broker/tutorial.md"),
+    "share-groups": Page("docs/broker/share-groups.md"),
+    "share-workers": Page("docs/applications/share-groups.md", downloads=True),
     "zookeeper": Page(
         "docs/zookeeper/tutorial.md",
         typed_as={
