@@ -235,6 +235,10 @@ bool Applications::on_fault(const FaultSpec& fault, const std::string& node) {
   return server != nullptr;
 }
 
+static bool only_slows(FaultKind kind) {
+  return kind == FaultKind::pause || kind == FaultKind::throttle;
+}
+
 /// See Outage::server.
 std::set<std::optional<std::string>> Applications::servers_away(
     std::span<const Nemesis::InForce> faults) {
@@ -249,7 +253,7 @@ std::set<std::optional<std::string>> Applications::servers_away(
   for (const std::string& service : dependencies_.services().away()) away.insert(service);
 
   for (const auto& [kind, node, peer] : faults) {
-    if (kind == FaultKind::pause || kind == FaultKind::throttle) continue;
+    if (only_slows(kind)) continue;
     std::optional<std::string> server = gives_error(kind) ? std::nullopt : std::optional("");
     for (const std::string& name : {node, peer}) {
       if (dependencies_.server_on(name) != nullptr) server = name;
@@ -265,6 +269,10 @@ void Applications::on_tick() {
   for (const std::optional<std::string>& server : away) {
     for (Application& one : applications_)
       one.trace().add_outage({last_tick_, run_.world.now(), server});
+  }
+
+  if (std::ranges::any_of(faults, only_slows, &Nemesis::InForce::kind)) {
+    for (Application& one : applications_) one.trace().slowed.insert(run_.world.now());
   }
 
   bool can_serve = away.empty() && faults.empty();

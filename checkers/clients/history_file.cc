@@ -178,6 +178,9 @@ class HistoryFileReader::Parts {
       return reader.error(R"(a property of the first line has no "command")");
     if (file_.guarantees.log && (file_.sessions || !file_.objects.empty()))
       return reader.error("the first line has a log beside objects or sessions");
+    if (std::ranges::any_of(shares_.groups, [](const auto& one) { return one.delivery_limit < 1; }))
+      return reader.error(
+          R"(a share group of the first line needs a "delivery_limit" of 1 or more)");
     if (!file_.guarantees.log && !shares_.groups.empty())
       return reader.error(R"(the first line has "shares", so its "guarantees" need a "log")");
     return {};

@@ -21,12 +21,6 @@ ClusterConfig without_topic_creation(ClusterConfig cluster) {
   return cluster;
 }
 
-protocol::AcknowledgeType acknowledgement_named(std::string_view name) {
-  using enum protocol::AcknowledgeType;
-  if (name == "release") return release;
-  return name == "reject" ? reject : accept;
-}
-
 class SharedSource {
  public:
   SharedSource(ClientSession& session, Env& env, const ConsumeOptions& options)
@@ -53,6 +47,7 @@ class SharedSource {
   }
 
   ClientResult<ExitCode> print_all(const RecordPrinter& printer) {
+    using enum protocol::AcknowledgeType;
     std::string told;
     for (std::int64_t left = options_.count < 0 ? INT64_MAX : options_.count; left > 0;) {
       const std::vector<AcquiredRecord> records = TRY(member_->poll(
@@ -62,8 +57,11 @@ class SharedSource {
       std::fflush(stdout);
       if (std::ferror(stdout) != 0) return session_.fail("cannot write to stdout");
 
+      // Released records come again at once, so a second fetch would use up their attempts.
+      // leave() releases them.
+      if (options_.acknowledge == "release" && !records.empty()) break;
       for (const AcquiredRecord& record : records)
-        member_->acknowledge(record, acknowledgement_named(options_.acknowledge));
+        member_->acknowledge(record, options_.acknowledge == "reject" ? reject : accept);
       const ClientResult<> saved = member_->commit(deadline());
       if (!saved && (left <= 0 || saved.error().is_cancelled())) return saved.error();
       if (!saved)
@@ -99,8 +97,11 @@ class SharedSource {
 
     const Offsets known = TRY(start_offsets());
     Offsets missing;
-    for (const TopicPartition& partition : all) {
-      if (!known.contains(partition)) missing[partition] = lookups.position(partition).value_or(0);
+    // A start beyond the end would make the group skip records that are yet to be written.
+    const Offsets ends = TRY(lookups.end_offsets(all, deadline()));
+    for (const auto& [partition, end] : ends) {
+      if (!known.contains(partition))
+        missing[partition] = std::min(lookups.position(partition).value_or(0), end);
     }
     if (missing.empty()) return {};
     ClientResult<> set = GroupAdmin(admin_).set_share_offsets(group_, missing, deadline());

@@ -57,7 +57,8 @@ void add_consume(CLI::App& app, ConsumeOptions& options, Command& command) {
       ->capture_default_str()
       ->needs(group);
   sub->add_option("--acknowledge", options.acknowledge,
-                  "What a member of a share group does with each printed record; default: accept")
+                  "What a member of a share group does with each printed record; default: accept.\n"
+                  "With release it ends after its first fetch of records")
       ->check(CLI::IsMember({"accept", "release", "reject"}))
       ->needs(group);
   sub->add_option("--instance-id", options.instance_id,

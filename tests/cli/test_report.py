@@ -153,3 +153,9 @@ def test_the_report_of_a_share_group_has_the_life_of_the_wrong_record():
     assert "process 1: RENEW succeeded" in text
     # No other format has these lines, and the rest of the history would be valid.
     faultline("convert", history, "--to", "jsonl", status=2)
+
+
+def test_a_share_group_without_its_delivery_limit_gets_no_verdict():
+    text = (CORPUS / "share-renewed.jsonl").read_text()
+    pathlib.Path("queue.jsonl").write_text(text.replace('"delivery_limit":3,', ""))
+    assert "delivery_limit" in faultline("check", "queue.jsonl", status=2).stderr

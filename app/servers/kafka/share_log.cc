@@ -89,6 +89,7 @@ std::string_view ShareAck::verb() const {
 void ShareLog::add_request(const Exchange& request) {
   const SharePart& part = request.share;
   if (part.closes_session) session_ends_[part.member].insert(request.sent);
+  partitions_of_[part.connection].insert(part.partitions.begin(), part.partitions.end());
 
   // A broker knows the owner of a record only by its member id.
   const auto is_own = [&](const Hold& hold) { return hold.fetch->share.member == part.member; };
@@ -98,11 +99,8 @@ void ShareLog::add_request(const Exchange& request) {
          record != records.end() && record->first <= ack.last; ++record) {
       const auto hold = std::find_if(record->second.rbegin(), record->second.rend(), is_own);
       if (hold == record->second.rend()) continue;
-      if (ack.type != AcknowledgeType::renew) {
-        hold->acks.push_back({&request, &ack});
-      } else if (request.sent < hold->expires) {
-        hold->expires = request.sent + hold->fetch->share.lock;
-      }
+      (ack.type == AcknowledgeType::renew ? hold->renewals : hold->acks)
+          .push_back({&request, &ack});
     }
   }
 }
@@ -110,12 +108,13 @@ void ShareLog::add_request(const Exchange& request) {
 void ShareLog::add_delivery(const Exchange& fetch, Time now) {
   for (const OffsetSpan& span : fetch.offsets) {
     for (std::int64_t offset = span.first; offset < span.end; ++offset)
-      holds_[span.partition][offset].push_back({&fetch, span.attempt, now, now + fetch.share.lock});
+      holds_[span.partition][offset].push_back({&fetch, span.attempt, now});
   }
 }
 
 void ShareLog::add_lost_fetch(const Exchange& fetch, Time now) {
-  lost_fetches_.push_back({fetch.start, now});
+  lost_fetches_.push_back(
+      {fetch.start, fetch.share.connection, fetch.share.group, fetch.sent, now});
 }
 
 void ShareLog::end_connection(std::size_t connection, Time now) {
@@ -191,21 +190,42 @@ bool ShareLog::is_locked(const Receipt& receipt, Time now) const {
          !is_finished(receipt);
 }
 
+// A renewal that a fault has kept from the broker counts, so the hold's early end is that fault's.
+Time ShareLog::Hold::expiry() const {
+  Time at = began + fetch->share.lock;
+  for (const auto& [request, ack] : renewals) {
+    const bool is_invalid = ack->error == protocol::ErrorCode::invalid_record_state ||
+                            ack->error == protocol::ErrorCode::invalid_request;
+    if (request->sent < at && !is_invalid) at = request->sent + fetch->share.lock;
+  }
+  return at;
+}
+
+bool ShareLog::may_have_acquired(const LostFetch& fetch, const Receipt& receipt) const {
+  const auto named = partitions_of_.find(fetch.connection);
+  return named != partitions_of_.end() && named->second.contains(receipt.queue) &&
+         fetch.group == group_for(receipt) &&
+         fetch.sent <= passed_at(receipt).value_or(no_deadline);
+}
+
 ShareLog::HoldEnd ShareLog::end_of(const Receipt& receipt, std::size_t index, Seen seen) const {
   const std::span<const Hold> holds = holds_of(receipt);
   const Hold& hold = holds[index];
   const Exchange& fetch = *hold.fetch;
   const ProgramStart& process = seen.processes().starts[fetch.start];
 
-  const bool was_hindered = fetch.responded.value_or(no_deadline) > hold.began + share_margin ||
+  const Time expires = hold.expiry();
+  const std::set<Time>& slowed = seen.run().slowed;
+  const bool was_hindered = slowed.lower_bound(hold.began) != slowed.upper_bound(expires) ||
+                            fetch.responded.value_or(no_deadline) > hold.began + share_margin ||
                             std::ranges::any_of(seen.run().outages, [&](const Outage& outage) {
-                              return outage.from < hold.expires && hold.began < outage.to;
+                              return outage.from < expires && hold.began < outage.to;
                             });
-  HoldEnd first{hold.expires, was_hindered, "its lock ran out"};
+  HoldEnd first{expires, was_hindered, "its lock ran out"};
   // The broker's timer has begun a little earlier than the hold.
   if (index + 1 < holds.size() && holds[index + 1].began <= first.at) {
     first.at = holds[index + 1].began - 1ns;
-    if (first.at + share_margin < hold.expires) first = {first.at, true, "the broker took it back"};
+    if (first.at + share_margin < expires) first = {first.at, true, "the broker took it back"};
   }
 
   const auto consider = [&first](const HoldEnd& end) {
@@ -247,8 +267,10 @@ ShareLog::Fate ShareLog::fate_of(const FedRecord& record, Seen seen) const {
   const Time last_seen = holds.empty() ? record.written : holds.back().began;
   std::int64_t attempts = holds.empty() ? 0 : holds.back().attempt;
   bool has_fault_lost_fetch = false;
-  for (const auto& [start, ended] : lost_fetches_) {
-    const ProgramStart& process = seen.processes().starts[start];
+  for (const LostFetch& fetch : lost_fetches_) {
+    if (!may_have_acquired(fetch, receipt)) continue;
+    const Time ended = fetch.ended;
+    const ProgramStart& process = seen.processes().starts[fetch.start];
     if (ended >= last_seen) ++attempts;
     if (ended >= record.written &&
         !(has_exited_itself(process) && has_ended_around(process, ended)))

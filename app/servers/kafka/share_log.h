@@ -98,8 +98,10 @@ class ShareLog {
     const Exchange* fetch;
     std::int64_t attempt;  // The broker's count, which a new leader may lower.
     Time began;
-    Time expires;
     std::vector<SentAck> acks{};  // Without renewals.
+    std::vector<SentAck> renewals{};
+
+    Time expiry() const;
   };
   struct HoldEnd {
     Time at;
@@ -108,6 +110,9 @@ class ShareLog {
   };
   struct LostFetch {
     std::size_t start;
+    std::size_t connection;
+    std::string group;
+    Time sent;
     Time ended;
   };
 
@@ -116,6 +121,7 @@ class ShareLog {
   bool is_confirmed(const Receipt& receipt) const;
   /// Returns when the start offset was first seen behind the record.
   std::optional<Time> passed_at(const Receipt& receipt) const;
+  bool may_have_acquired(const LostFetch& fetch, const Receipt& receipt) const;
   /// Returns the first event that has ended the hold at this index of holds_of().
   HoldEnd end_of(const Receipt& receipt, std::size_t index, Seen seen) const;
 
@@ -123,6 +129,8 @@ class ShareLog {
   /// For each group and partition, when each start offset was first seen.
   std::map<std::pair<std::string, std::string>, std::map<std::int64_t, Time>> start_offsets_;
   std::map<std::size_t, Time> connection_ends_;
+  /// The partitions that a connection's requests have named. A session names each only once.
+  std::map<std::size_t, std::set<std::string>> partitions_of_;
   std::map<std::string, std::set<Time>> session_ends_;  // When each member has closed a session.
   std::vector<LostFetch> lost_fetches_;
 };

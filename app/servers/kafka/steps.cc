@@ -344,7 +344,9 @@ void WireLog::add_stall_steps(const AppTrace& trace, Time since, Steps& steps) c
     if (one.api == ApiKey::end_txn || one.is_fetch()) last_turn = &one;
     // The client has survived an error if it sends that kind of request again. Its heartbeats go
     // on in any case.
-    if (fatal != nullptr && one.start == fatal->start && one.api == fatal->api) fatal = nullptr;
+    if (fatal != nullptr && one.start == fatal->start && one.api == fatal->api &&
+        one.sent >= fatal->responded.value_or(no_deadline))
+      fatal = nullptr;
     if (ends_client(one.error) &&
         trace.starts[one.start].ended.value_or(trace.ended) >= trace.ended)
       fatal = &one;

@@ -165,6 +165,14 @@ Result<> ShareSession::unpack(const TopicIdPartition& id, ShareExchange::Part& p
   FetchedBatches fetched = TRY(FetchedBatches::cut(batches, position, {}));
   TRY(fetched.take(part.partition, SIZE_MAX, unpacked_batch_bytes_max, position, records));
 
+  // A gap finishes its offsets, so bytes that cannot be read must not pass for one.
+  if (part.acquired.back().last_offset >= position) {
+    protocol::BatchIterator all(batches);
+    for (bool has_more = true; has_more;) has_more = TRY(all.next()).has_value();
+    if (!all.rest().empty())
+      return Error(Errc::malformed, "a ShareFetch ends within the batch of an acquired record");
+  }
+
   std::int64_t next = 0;
   const auto skip_to = [&](std::int64_t offset) {
     if (next < offset) queue(id, part.partition, {next, offset - 1, {AcknowledgeType::gap}});

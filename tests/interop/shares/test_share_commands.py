@@ -86,3 +86,14 @@ def test_a_count_costs_the_records_on_other_brokers_no_attempt(tmp_path):
             assert faultline(brokers, *f"{CONSUME} g --from earliest -c 1".split()) == "a:1,"
     finally:
         program.faultline("cluster", "down", *cluster)
+
+
+def test_releasing_costs_each_record_one_attempt(ask):
+    assert ask(f"{CONSUME} five --from 2 -c 10 --acknowledge release") == "c:1,d:1,"
+    assert ask(f"{CONSUME} five -e --acknowledge release") == "c:2,d:2,"
+    assert ask(f"{CONSUME} five -e") == "c:3,d:3,"
+
+
+def test_a_start_beyond_the_end_skips_no_future_record(ask):
+    assert ask(f"{CONSUME} six --from 1000 -e") == ""
+    assert ask("group describe six --json")["offsets"][0]["start"] == 4

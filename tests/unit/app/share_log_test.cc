@@ -64,12 +64,20 @@ struct SharedRun {
     trace.starts.emplace_back();
   }
 
+  void lose_fetch(const std::string& partition) {
+    Exchange& fetch = request(protocol::ApiKey::share_fetch);
+    fetch.share.partitions = {partition};
+    log.add_request(fetch);
+    log.add_lost_fetch(fetch, now);
+    ++connection;
+  }
+
   void attempt(AttemptEnd end) {
     using enum AttemptEnd;
     now += 2s;
     if (end == lost_fetch) {
       ++attempts;
-      return log.add_lost_fetch(request(protocol::ApiKey::share_fetch), now);
+      return lose_fetch("in-0");
     }
 
     Exchange& fetch = deliver();
@@ -130,6 +138,29 @@ TEST_CASE("share log: faults excuse neither a record with attempts left nor a re
     CHECK(run.fate() == Fate::open);
     CHECK(run.fate_when_passed() == Fate::acknowledged);
   }
+}
+
+TEST_CASE("share log: a lost fetch excuses only a record that it could have acquired") {
+  SharedRun run;
+  for (int index = 0; index < 5; ++index) run.lose_fetch("in-1");
+  CHECK(run.fate_when_passed() == Fate::dropped);
+  run.now += 2s;
+  for (int index = 0; index < 5; ++index) run.lose_fetch("in-0");
+  CHECK(run.fate() == Fate::dropped);
+}
+
+TEST_CASE("share log: a lock that runs out after a refused renewal is no fault's work") {
+  SharedRun run;
+  for (int index = 0; index < 5; ++index) {
+    run.deliver();
+    run.now += 20s;
+    run.acknowledge(AckType::renew, ShareAck::Effect::refused);
+    run.exchanges.back().share.acks.front().error = protocol::ErrorCode::invalid_record_state;
+    run.now += 10s;
+  }
+  CHECK(run.fate_when_passed() == Fate::given_up);
+  run.trace.slowed.insert(Time{} + 5s);
+  CHECK(run.fate() == Fate::exhausted);
 }
 
 TEST_CASE("share log: an attempt that a new leader has forgotten excuses nothing") {

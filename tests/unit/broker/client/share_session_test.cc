@@ -17,7 +17,8 @@ struct ShareSessionFixture {
     for (int i = 0; i < 6; ++i) builder.append(1000, std::nullopt, as_bytes("value"));
     protocol::ShareFetchResponse response{.responses = {{id.topic_id, {}}}};
     auto& said = response.responses.front().partitions.emplace_back();
-    said.records = *std::move(builder).build();
+    const Slice batch = *std::move(builder).build();
+    said.records = Slice::copy_of(as_bytes(std::string(as_text(batch.bytes())) + tail));
     said.acquired_records = std::move(ranges);
     fetch(wanted);
     TRY(session.end(exchange, response));
@@ -37,6 +38,7 @@ struct ShareSessionFixture {
 
   const TopicIdPartition id{Uuid::of(1, 2), 0};
   const ShareSession::Partitions wanted{{id, {"orders", 0}}};
+  std::string tail;  // It follows the batch.
   ShareSession session{1};
   ShareExchange exchange;
   std::vector<AcquiredRecord> records;
@@ -55,6 +57,12 @@ TEST_CASE_METHOD(ShareSessionFixture, "share session: only acquired records reac
 
 TEST_CASE_METHOD(ShareSessionFixture, "share session: ranges that overlap are malformed") {
   CHECK(deliver({{0, 3, 1}, {3, 5, 1}}).error().transport == Errc::malformed);
+}
+
+TEST_CASE_METHOD(ShareSessionFixture, "share session: a batch that is cut off is no gap") {
+  tail = "cut off";
+  CHECK(deliver({{0, 5, 1}}).has_value());
+  CHECK(!deliver({{0, 9, 1}}).has_value());
 }
 
 TEST_CASE("share session: each choice of acknowledgements is sent as it was made") {
