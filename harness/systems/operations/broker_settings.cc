@@ -81,6 +81,7 @@ std::map<std::string_view, std::vector<std::string>> other_broker_texts(const Me
       {"metrics.listener", {":9100", ":9092", ":9093"}},
       {"cordoned.log.dirs", {"*"}},
       {"broker.rack", {"elsewhere"}},
+      {"errors.deadletterqueue.topic.name.prefix", {"", "dead."}},
       {"authorizer.class.name", {std::string(standard_authorizer)}},
       {"super.users", {"User:admin"}},
       {"log.cleaner.io.buffer.load.factor", {"0.1"}},
