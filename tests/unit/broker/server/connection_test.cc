@@ -220,7 +220,7 @@ TEST_CASE("connection: the broker serves exactly the APIs that ApiVersions lists
     RawClient client(env);
     const auto versions = client.call(protocol::ApiVersionsRequest{"test", "1"}, 4);
     REQUIRE(versions.error_code == ErrorCode::none);
-    REQUIRE(versions.api_keys.size() == 61);
+    REQUIRE(versions.api_keys.size() == 70);
     for (const auto& api : versions.api_keys) {
       if (api.api_key == protocol::ApiKey::api_versions) continue;
       RawClient other(env);
