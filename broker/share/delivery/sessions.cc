@@ -14,6 +14,19 @@ ApiError out_of_session_memory() {
 
 }  // namespace
 
+Outcome<> Sessions::check_count(std::uint64_t connection) const {
+  const auto refusal = [](const char* why) {
+    return ApiError(ErrorCode::share_session_limit_reached, why);
+  };
+  const std::size_t own = of_connection(connection).size();
+  if (own >= per_connection_max) return refusal("the connection has 100 sessions");
+  if (is_full()) return refusal("group.share.max.share.sessions is reached");
+  // Otherwise a few connections could take all sessions from the clients that need only one.
+  if (own > 0 && 2 * all_.size() >= count_max_)
+    return refusal("half of group.share.max.share.sessions is in use, and the connection has one");
+  return {};
+}
+
 Outcome<SessionPtr> Sessions::open(const Sender& sender, std::uint64_t connection) {
   const auto& [group, member, principal] = sender;
   if (const auto old = all_.find({group, member.text()}); old != all_.end()) {
@@ -22,11 +35,7 @@ Outcome<SessionPtr> Sessions::open(const Sender& sender, std::uint64_t connectio
     close(SessionPtr(old->second));
   }
 
-  if (of_connection(connection).size() >= per_connection_max)
-    return ApiError(ErrorCode::share_session_limit_reached, "the connection has 100 sessions");
-  if (is_full())
-    return ApiError(ErrorCode::share_session_limit_reached,
-                    "group.share.max.share.sessions is reached");
+  TRY(check_count(connection));
   const std::size_t bytes = bytes_per_session + group.size() + principal.size();
   // Long group ids must leave memory for short ones.
   if (bytes_ + bytes + per_connection_max * group.size() > bytes_max_)

@@ -59,6 +59,8 @@ class Sessions {
   Sessions(std::size_t count_max, std::size_t bytes_max)
       : count_max_(count_max), bytes_max_(bytes_max) {}
 
+  /// Errors: SHARE_SESSION_LIMIT_REACHED (the number of sessions allows the connection no more).
+  Outcome<> check_count(std::uint64_t connection) const;
   /// Opens a session without partitions. It replaces the member's earlier one, whose locks stay.
   /// Errors: SHARE_SESSION_LIMIT_REACHED, GROUP_AUTHORIZATION_FAILED (another principal has it).
   Outcome<SessionPtr> open(const Sender& sender, std::uint64_t connection);

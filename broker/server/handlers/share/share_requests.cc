@@ -150,7 +150,8 @@ Outcome<share::SessionPtr> share_session_of(HandlerContext context, const share:
 
 /// Clients ask again at once for a session, so the refusal takes as long as an empty fetch.
 void delay_session_refusal(HandlerContext context, std::string_view group, Time deadline) {
-  const bool has_too_many = context.broker.shares().sessions().is_full();
+  const bool has_too_many =
+      !context.broker.shares().sessions().check_count(*context.caller.share_connection);
   context.broker.replicas().limit_refusals().note(
       context.env, has_too_many ? write_limits::share_sessions : write_limits::shares, group);
 

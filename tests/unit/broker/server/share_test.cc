@@ -116,6 +116,19 @@ TEST_CASE_METHOD(ShareLeaderWorld, "share: a lock ends with its connection or it
   CHECK(broker(1).shares().sessions().bytes() == 0);
 }
 
+TEST_CASE_METHOD(ShareLeaderWorld, "share: a refused second session names the limit of sessions") {
+  as_client([](Env& env) {
+    ShareMember member(env, "first");
+    member.expect("0-3x1");
+    member.request.member_id = "second";
+    member.request.share_session_epoch = 0;
+    member.expect("SHARE_SESSION_LIMIT_REACHED");
+    ShareMember(env, "second").expect("");
+  });
+  CHECK(broker(1).replicas().limit_refusals().count(write_limits::share_sessions) == 1);
+  CHECK(broker(1).replicas().limit_refusals().count(write_limits::shares) == 0);
+}
+
 TEST_CASE_METHOD(ShareLeaderWorld,
                  "share: a reset is noticed, and the latest offset is chosen once") {
   as_client([](Env& env) {

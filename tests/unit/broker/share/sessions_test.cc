@@ -1,6 +1,8 @@
 // Tests share sessions against a model, and the lease against clocks of different speeds.
 #include "broker/share/delivery/sessions.h"
 
+#include <algorithm>
+
 #include "base/random.h"
 #include "broker/share/delivery/lease.h"
 #include "catch2.h"
@@ -27,7 +29,10 @@ TEST_CASE(
       for (const SessionPtr& session : sessions.of_connection(connection)) sessions.close(session);
       std::erase_if(model, [&](const auto& one) { return one.second.connection == connection; });
     } else if (epoch == 0) {
-      const bool fits = model.contains(key) || model.size() < 3;
+      model.erase(key);
+      const bool has_one = std::ranges::any_of(
+          model, [&](const auto& one) { return one.second.connection == connection; });
+      const bool fits = model.size() < (has_one ? 2 : 3);
       REQUIRE(sessions.open({group, MemberId(key.second)}, connection).has_value() == fits);
       if (fits) model[key] = {connection, 1};
     } else {
@@ -65,6 +70,15 @@ TEST_CASE("share: a client takes neither all sessions nor that of another user")
   CHECK(!sessions.resume({"g", MemberId("0"), "b"}, -1).has_value());
   CHECK(!sessions.open({std::string(30'000, 'g'), MemberId("m"), "b"}, 2).has_value());
   CHECK(sessions.open({"g", MemberId("m"), "b"}, 2).has_value());
+}
+
+TEST_CASE("share: connections with many sessions leave half of them to other connections") {
+  Sessions sessions(2000, 1 << 20);
+  for (std::uint64_t i = 0; i < 2000; ++i)
+    static_cast<void>(sessions.open({"g", MemberId(std::to_string(i))}, i % 20));
+  CHECK(sessions.size() == 1000);
+  for (std::uint64_t i = 2000; i < 3000; ++i)
+    REQUIRE(sessions.open({"g", MemberId(std::to_string(i))}, i).has_value());
 }
 
 TEST_CASE("share: an old leader's lease has ended before its successor confirms anything") {
