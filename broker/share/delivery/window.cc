@@ -90,6 +90,8 @@ void Window::settle() {
   for (const Range& range : ranges_) {
     ENSURE(range.first == next);
     ENSURE(range.size() > 0);
+    // A fetch ends with the unit of its first range, so it would never get a range beyond that.
+    ENSURE(range.is_finished() || range.last <= range.unit.last);
     next = range.last + 1;
 
     if (kept == 0 && range.is_finished()) {

@@ -147,8 +147,10 @@ bool Window::expire(const Rules& rules, Time now) {
     if (range.deadline > now) continue;
     // Known bug: the lock of an accepted record runs on until the write of the state has ended.
     if (bug(bugs::kafka_19476) && range.state == RecordState::acknowledged &&
-        range.changed_in > stored_version_)
+        range.changed_in > stored_version_) {
       range.state = RecordState::acquired;
+      range.unit = range;  // Finished ranges merge across their units.
+    }
     if (range.state != RecordState::acquired) continue;
 
     reachable(probes::share_lock_expired);
