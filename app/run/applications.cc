@@ -6,6 +6,7 @@
 #include "app/check/participation.h"
 #include "app/check/time_skip.h"
 #include "app/model/applications.h"
+#include "app/model/cluster.h"
 
 namespace faultline::harness {
 namespace {
@@ -263,6 +264,21 @@ std::set<std::optional<std::string>> Applications::servers_away(
   return away;
 }
 
+void Applications::note_slowed(std::span<const Nemesis::InForce> faults) {
+  const Time now = run_.world.now();
+  for (const auto& [kind, node, peer] : faults) {
+    if (!only_slows(kind)) continue;
+    bool slows_brokers = kind == FaultKind::throttle;
+    for (const auto& [name, address] : cluster().access(run_.scenario).brokers)
+      slows_brokers = slows_brokers || name == node;
+    for (Application& one : applications_)
+      one.trace().slowed[slows_brokers ? "" : node].insert(now);
+  }
+  for (Application& one : applications_) {
+    if (one.instances().delays_message()) one.trace().slowed[std::nullopt].insert(now);
+  }
+}
+
 void Applications::on_tick() {
   const std::vector<Nemesis::InForce> faults = run_.faults_in_force();
   const std::set<std::optional<std::string>> away = servers_away(faults);
@@ -271,9 +287,7 @@ void Applications::on_tick() {
       one.trace().add_outage({last_tick_, run_.world.now(), server});
   }
 
-  if (std::ranges::any_of(faults, only_slows, &Nemesis::InForce::kind)) {
-    for (Application& one : applications_) one.trace().slowed.insert(run_.world.now());
-  }
+  note_slowed(faults);
 
   bool can_serve = away.empty() && faults.empty();
   for (const Application& one : applications_)

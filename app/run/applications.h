@@ -106,6 +106,7 @@ class Applications {
   std::set<std::optional<std::string>> servers_away(std::span<const Nemesis::InForce> faults);
   void skip_time(bool can_serve);
   bool has_recovered() const;
+  void note_slowed(std::span<const Nemesis::InForce> faults);
   void coalesce_timers(std::size_t faults_in_force);
   Duration longest_rest(Time moved) const;
   void hold_timers(bool is_on);

@@ -132,7 +132,9 @@ struct RunTrace {
   bool is_catching_up = false;   // The fault of a turn is over, and the next has not begun.
   std::vector<Time> rests;       // When its timers began to be held back (check/coalescing.h).
   std::vector<Outage> outages;
-  std::set<Time> slowed;  // The ticks at which a pause or a throttle was in force.
+  /// The ticks at which a node was paused, by its name. As in Outage::server, the name is empty for
+  /// the brokers, which may also throttle. It is unset if a fault held back some message.
+  std::map<std::optional<std::string>, std::set<Time>> slowed;
   /// The time of each SIGTERM after which some server could not serve.
   std::set<Time> disrupted_stops;
   Disturbance disturbance;  // It is the same for all applications of a run.

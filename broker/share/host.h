@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdint>
 #include <functional>
+#include <vector>
 
 #include "broker/config/broker_config.h"
 #include "broker/coordinator/request_batcher.h"
@@ -39,7 +40,7 @@ struct Commons : Host {
   TaskGroup& tasks;
   std::size_t bytes_max;
   std::size_t bytes = 0;
-  std::function<void(const Observation&)> observer{};
+  std::vector<std::function<void(const Observation&)>> observers{};
   /// The number of requests in flight on each lane, to whichever broker.
   std::array<int, coordinator::share_state_lanes.count> lane_loads{};
   Mutex decompressing{};        // A dead letter's source may be a very large batch.

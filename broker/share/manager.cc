@@ -14,7 +14,7 @@ Manager::Manager(const Host& host)
       tasks_(host.env.tasks) {}
 
 Manager::~Manager() noexcept(false) {
-  commons_.observer = nullptr;
+  commons_.observers.clear();
   for (const auto& [id, group] : groups_) group->partitions.clear();
 }
 

@@ -26,9 +26,9 @@ class Manager {
   Sessions& sessions() { return sessions_; }
   const Groups& groups() const { return groups_; }
   const Commons& commons() const { return commons_; }
-  /// `observer` sees each decision. It must not suspend.
+  /// Adds an observer, which sees each decision. It must not suspend.
   void observe(std::function<void(const Observation&)> observer) {
-    commons_.observer = std::move(observer);
+    commons_.observers.push_back(std::move(observer));
   }
 
   /// Returns a number for Sessions::open(). Its sessions end when the last copy is destroyed.

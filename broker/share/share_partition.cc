@@ -61,9 +61,9 @@ void SharePartition::close(ErrorCode why) {
 }
 
 void SharePartition::observe(const Decision& decision) {
-  if (!commons_.observer) return;
-  commons_.observer({decision, group_->id(), *partition_, leader_epoch_, state_epoch_,
-                     commons_.env.clock.now(), group_->rules(), *window_});
+  for (const auto& observer : commons_.observers)
+    observer({decision, group_->id(), *partition_, leader_epoch_, state_epoch_,
+              commons_.env.clock.now(), group_->rules(), *window_});
 }
 
 /// Carries out what follows from a change of the window.

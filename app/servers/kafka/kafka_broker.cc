@@ -10,6 +10,7 @@
 #include "app/servers/kafka/topic_clients.h"
 #include "app/servers/kafka/unclean_election.h"
 #include "app/trace/trace_view.h"
+#include "broker/replica/partition.h"
 
 namespace faultline::harness {
 namespace {
@@ -23,6 +24,7 @@ constexpr Duration other_fetches_timeout = 10s;
 struct SharedCluster {
   const Run& run;
   ClusterHealth health;
+  ShareListener& share_listener;
   std::vector<LastingFault> lasting_faults{};
 };
 
@@ -35,6 +37,7 @@ class KafkaClient final : public BrokerClient {
         wire_(std::make_shared<WireLog>(trace.outputs().identity)),
         offsets_(trace.all(), *wire_) {
     trace.wire().logs.push_back(wire_);
+    listen_to_share_leaders();
     if (may_lose_input_) trace.problems().idle_faults.emplace(unclean_election_id);
   }
 
@@ -141,6 +144,24 @@ class KafkaClient final : public BrokerClient {
   }
 
  private:
+  // The brokers may outlive this object, so the listener keeps the log alive. It also calls the
+  // listeners of the other applications.
+  void listen_to_share_leaders() {
+    const sim::World& world = cluster_.run.world;
+    auto& [decided, ended] = cluster_.share_listener;
+    decided = [others = decided, wire = wire_, &world](std::int32_t broker,
+                                                       const share::Observation& seen) {
+      others(broker, seen);
+      wire->shares.observe(
+          {std::string(seen.group), to_string(seen.partition.topic_partition()), broker}, seen,
+          seen.window, seen.rules, world.now());
+    };
+    ended = [others = ended, wire = wire_, &world](std::int32_t broker) {
+      others(broker);
+      wire->shares.end_broker(broker, world.now());
+    };
+  }
+
   /// Returns all input if the program has a share group, and otherwise none.
   std::span<FedRecord> shared_input() const {
     if (wire_->shares.group_of.empty()) return {};
@@ -204,7 +225,8 @@ class KafkaClient final : public BrokerClient {
 
 class KafkaBroker final : public MessageBroker {
  public:
-  KafkaBroker(const Run& run, const KafkaDeployment& cluster) : cluster_{run, {run, cluster}} {}
+  KafkaBroker(const Run& run, KafkaDeployment& cluster)
+      : cluster_{run, {run, cluster}, cluster.share_listener} {}
 
   std::unique_ptr<BrokerClient> client(const Program& program, InputView trace) override {
     return std::make_unique<KafkaClient>(cluster_, program, trace);
@@ -219,7 +241,7 @@ class KafkaBroker final : public MessageBroker {
 
 }  // namespace
 
-std::unique_ptr<MessageBroker> kafka_broker(const Run& run, const KafkaDeployment& cluster) {
+std::unique_ptr<MessageBroker> kafka_broker(const Run& run, KafkaDeployment& cluster) {
   return std::make_unique<KafkaBroker>(run, cluster);
 }
 

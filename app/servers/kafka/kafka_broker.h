@@ -7,6 +7,6 @@
 namespace faultline::harness {
 
 /// Requires: both arguments outlive the result.
-std::unique_ptr<MessageBroker> kafka_broker(const Run& run, const KafkaDeployment& cluster);
+std::unique_ptr<MessageBroker> kafka_broker(const Run& run, KafkaDeployment& cluster);
 
 }  // namespace faultline::harness

@@ -136,16 +136,47 @@ class RequestProxy::Connection final : public InterceptedStream {
     wire_.keeps_contents = seen_.run().system->has_checks;
   }
 
-  ~Connection() override {
-    if (seen_.run().ended != Time{}) return;
-    wire_.shares.end_connection(number_, now());
-    for (const auto& [id, asked] : asked_) {
-      if (asked.own.api == ApiKey::share_fetch && !asked.refusal)
-        wire_.shares.add_lost_fetch(asked.own, now());
-    }
+  ~Connection() override { note_program_close(); }
+
+  Result<> shutdown_write() override {
+    note_program_close();
+    return InterceptedStream::shutdown_write();
+  }
+
+  void reset() override {
+    note_program_close();
+    InterceptedStream::reset();
   }
 
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time) override {
+    Result<std::size_t> written = write_requests(pieces);
+    if (!written && written.error() != Errc::cancelled) has_ended_ = true;
+    return written;
+  }
+
+  Result<std::size_t> read_some(MutableBytes buffer, Time) override {
+    Result<std::size_t> read = read_responses(buffer);
+    if (read ? *read == 0 : read.error() != Errc::cancelled) has_ended_ = true;
+    return read;
+  }
+
+  bool has_request_in_flight(Duration) const override { return in_flight_ > 0; }
+
+ private:
+  // Only the side that ends the connection first is the cause of its end.
+  void note_program_close() {
+    if (!std::exchange(has_ended_, true) && seen_.run().ended == Time{})
+      wire_.shares.close_connection(number_, now());
+  }
+
+  const FaultSpec* take_fault(const std::string& row,
+                              const std::function<bool(const FaultSpec&)>& fits) {
+    const FaultSpec* fault = interceptor().take_fault(row, fits);
+    if (fault != nullptr) wire_.shares.note_fault(number_, now());
+    return fault;
+  }
+
+  Result<std::size_t> write_requests(std::span<const Bytes> pieces) {
     const std::size_t before = outgoing_.size();
     for (const Bytes piece : pieces) outgoing_.insert(outgoing_.end(), piece.begin(), piece.end());
     const std::size_t taken = outgoing_.size() - before;
@@ -165,7 +196,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     return taken;
   }
 
-  Result<std::size_t> read_some(MutableBytes buffer, Time) override {
+  Result<std::size_t> read_responses(MutableBytes buffer) {
     if (incoming_.empty()) {
       std::vector<std::uint8_t> frame(frame_length_bytes);
       if (const Result<> read = read_exactly(inner(), frame, no_deadline); !read) {
@@ -185,9 +216,6 @@ class RequestProxy::Connection final : public InterceptedStream {
     return count;
   }
 
-  bool has_request_in_flight(Duration) const override { return in_flight_ > 0; }
-
- private:
   struct Asked {
     protocol::RequestHeader header;
     WireLog::Message request;
@@ -246,7 +274,7 @@ class RequestProxy::Connection final : public InterceptedStream {
                       .api = header->api_key,
                       .sent = now(),
                       .traits = {header->api_version},
-                      .share = {.connection = number_}};
+                      .share = {.broker = broker_, .connection = number_}};
     wire_.read_request(exchange, *request);
     // That library names itself only in its default client id.
     if (header->client_id.value_or("").ends_with("segmentio/kafka-go)"))
@@ -286,7 +314,8 @@ class RequestProxy::Connection final : public InterceptedStream {
     }
 
     const ApiKey api = asked->own.role();
-    if (api == ApiKey::share_group_heartbeat && !proxy_.follow_share_group(asked->own.share.group))
+    if (api == ApiKey::share_group_heartbeat &&
+        !prepare_share_group(interceptor(), asked->own.share.group, wire_.shares))
       return break_connection();
     if (is_worth_keeping(api)) asked->kept = &wire_.exchanges.emplace_back(asked->own);
     wire_.shares.add_request(asked->exchange());
@@ -346,7 +375,7 @@ class RequestProxy::Connection final : public InterceptedStream {
         return protocol::ErrorCode::not_leader_or_follower;
     }
 
-    const FaultSpec* fault = interceptor().take_fault(asked.context.row, [&](const FaultSpec& one) {
+    const FaultSpec* fault = take_fault(asked.context.row, [&](const FaultSpec& one) {
       return targets_request(interceptor(), one, exchange.role()) &&
              error_for(one, exchange, false) != nullptr &&
              !(one.latency && (exchange.acks == 0 || has_first_batch(exchange, wire_)));
@@ -357,7 +386,7 @@ class RequestProxy::Connection final : public InterceptedStream {
   }
 
   Result<> send(const Slice& frame, ApiKey api, const std::string& row) {
-    const FaultSpec* fault = interceptor().take_fault(row, [&](const FaultSpec& one) {
+    const FaultSpec* fault = take_fault(row, [&](const FaultSpec& one) {
       return one.kind == FaultKind::half_sent_request && targets_request(interceptor(), one, api);
     });
     if (fault == nullptr) return write_all(inner(), frame.bytes(), no_deadline);
@@ -409,7 +438,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     const bool only_fetches = asked.own.is_fetch() && role == api;
     const bool is_empty_fetch = only_fetches && asked.own.offsets.empty();
     if (only_fetches && !is_empty_fetch) asked.kept = &wire_.exchanges.emplace_back(asked.own);
-    if (api == ApiKey::share_fetch) wire_.shares.add_delivery(asked.exchange(), now());
+    if (api == ApiKey::share_fetch) wire_.shares.add_delivery(asked.exchange());
     const bool was_hit = !is_empty_fetch && TRY(hold_response(asked, response));
 
     if (is_empty_fetch && asked.wait_taken_over > Duration{} && interceptor().shared.is_skipping) {
@@ -478,7 +507,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     TRY(reach(probes_of(role)->after, asked));
     if (probes_of(role)->purpose != Purpose::other)
       interceptor().note_transfer(*probes_of(role), topics_of(exchange));
-    const FaultSpec* fault = interceptor().take_fault(asked.context.row, [&](const FaultSpec& one) {
+    const FaultSpec* fault = take_fault(asked.context.row, [&](const FaultSpec& one) {
       const bool fits_any =
           one.kind == FaultKind::lost_response || one.kind == FaultKind::late_response;
       return targets_request(interceptor(), one, role) &&
@@ -507,17 +536,8 @@ class RequestProxy::Connection final : public InterceptedStream {
   std::map<std::int32_t, RequestContext> others_;  // Likewise, those without probes of their own.
   std::optional<protocol::RequestHeader> asked_for_versions_;
   std::size_t in_flight_ = 0;  // The requests of any kind to which the broker has not responded.
+  bool has_ended_ = false;
 };
-
-Result<> RequestProxy::follow_share_group(const std::string& group) {
-  TRY(prepare_share_group(interceptor_, group, wire_.shares));
-  // The fiber belongs to the interceptor, which outlives this object.
-  if (!std::exchange(watches_share_groups_, true))
-    interceptor_.deliveries.spawn(
-        "app.share_offsets",
-        [&of_process = interceptor_, &log = wire_.shares] { watch_share_groups(of_process, log); });
-  return {};
-}
 
 void RequestProxy::inject(const FaultSpec& fault) {
   LastingFault& lasting =

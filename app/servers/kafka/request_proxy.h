@@ -40,8 +40,6 @@ class RequestProxy final : public BrokerProxy {
  private:
   class Connection;
 
-  /// Call this before a heartbeat of a share group leaves. See prepare_share_group().
-  Result<> follow_share_group(const std::string& group);
   UnavailablePartition unavailable_by(const FaultSpec& fault) const;
   /// Returns the lasting faults that are currently active.
   std::vector<LastingFault> lasting_faults() const;
@@ -55,7 +53,6 @@ class RequestProxy final : public BrokerProxy {
   // These members change, and exist only in memory.
   /// The partition in the last request or response that had records or offsets.
   std::string last_partition_;
-  bool watches_share_groups_ = false;
 };
 
 }  // namespace faultline::harness

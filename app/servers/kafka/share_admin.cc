@@ -6,13 +6,13 @@
 
 #include "app/records/text.h"
 #include "app/servers/kafka/topic_clients.h"
-#include "broker/client/admin/admin_groups.h"
+#include "broker/client/admin/admin.h"
+#include "harness/systems/kafka/cluster/program_brokers.h"
 
 namespace faultline::harness {
 namespace {
 
 constexpr Duration share_admin_timeout = 5s;
-constexpr Duration share_watch_interval = 2s;
 
 client::ClientResult<ShareSettings> set_up_share_group(Interceptor& interceptor,
                                                        const std::string& group) {
@@ -46,6 +46,12 @@ client::ClientResult<ShareSettings> set_up_share_group(Interceptor& interceptor,
 
 Result<> prepare_share_group(Interceptor& interceptor, const std::string& group, ShareLog& log) {
   if (log.settings.contains(group)) return {};
+  if (has_program_brokers(interceptor.run.scenario))
+    return *(interceptor.seen.problems().failure = Error(
+                 Errc::unsupported,
+                 "the program joins a share group, and only Faultline's own brokers tell why a "
+                 "lock has ended. Remove [cluster.program] from the scenario"));
+
   const client::ClientResult<ShareSettings> settings = set_up_share_group(interceptor, group);
   if (!settings && settings.error().is_cancelled()) return Error(Errc::cancelled);
   // A refusal, as of an illegal name, is left to the program's own request.
@@ -56,23 +62,6 @@ Result<> prepare_share_group(Interceptor& interceptor, const std::string& group,
   log.settings[group] =
       settings ? *settings : ShareSettings{.starts_at_end = true, .reads_aborted = true};
   return {};
-}
-
-void watch_share_groups(Interceptor& interceptor, ShareLog& log) {
-  Env& env = interceptor.env;
-  const RunTrace& run = interceptor.seen.run();
-  client::Admin admin(env, harness_client(interceptor.run.scenario, "share-offsets"));
-  do {
-    for (const auto& [group, settings] : log.settings) {
-      if (run.progress.is_acknowledged() || run.ended != Time{}) break;
-      const auto offsets =
-          client::GroupAdmin(admin).share_offsets(group, env.clock.now() + share_admin_timeout);
-      if (!offsets) continue;
-      for (const auto& [partition, found] : *offsets)
-        log.note_start_offset(group, to_string(partition), found.start_offset,
-                              interceptor.run.world.now());
-    }
-  } while (sleep_until(env.clock.now() + share_watch_interval));
 }
 
 }  // namespace faultline::harness

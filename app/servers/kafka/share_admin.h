@@ -12,11 +12,8 @@ namespace faultline::harness {
 
 /// Sets share.auto.offset.reset=earliest and share.isolation.level=read_committed, except for one
 /// that the group already has, and notes its settings in `log`. Does nothing if `log` has them.
-/// Suspends. Errors: cancelled; timed_out if the brokers are out of reach.
+/// Suspends. Errors: cancelled; timed_out if the brokers are out of reach; unsupported, which also
+/// fails the run, if the brokers are not our own.
 Result<> prepare_share_group(Interceptor& interceptor, const std::string& group, ShareLog& log);
-
-/// Asks for the start offsets of the groups in `log` every two seconds, while some input is not
-/// finished. Suspends until it is cancelled.
-void watch_share_groups(Interceptor& interceptor, ShareLog& log);
 
 }  // namespace faultline::harness

@@ -12,18 +12,33 @@ namespace {
 
 using protocol::AcknowledgeType;
 
-// Events within this time belong together, such as the end of a process and of its connections.
-constexpr Duration share_margin = 1s;
-
+/// Returns whether a fault has killed the process or sent it SIGTERM by that time.
 bool was_stopped_until(const ProgramStart& process, Time at) {
-  return process.terminated.value_or(no_deadline) <= at;
+  return process.terminated.value_or(no_deadline) <= at ||
+         (!process.exit && process.ended.value_or(no_deadline) <= at);
 }
 
-bool has_ended_around(const ProgramStart& process, Time at) {
-  return process.ended.value_or(no_deadline) <= at + share_margin;
+bool has_any_between(const std::set<Time>& times, Time from, Time to) {
+  return times.lower_bound(from) != times.upper_bound(to);
 }
 
-bool has_exited_itself(const ProgramStart& process) { return process.exit && !process.terminated; }
+/// Returns whether a fault has held up the process or the brokers between these times. With
+/// `counts_all_servers`, any other server counts too.
+bool was_hindered(const ProgramStart& process, Time from, Time to, bool counts_all_servers,
+                  ShareLog::Seen seen) {
+  const auto counts = [&](const Outage& outage) {
+    return outage.from < to && from < outage.to && (counts_all_servers || outage.server == "");
+  };
+  if (std::ranges::any_of(seen.run().outages, counts)) return true;
+
+  return std::ranges::any_of(seen.run().slowed, [&](const auto& slowed) {
+    const auto& [node, ticks] = slowed;
+    const bool is_instance =
+        node && std::ranges::count(seen.processes().starts, *node, &ProgramStart::node) > 0;
+    const bool matters = is_instance ? node == process.node : counts_all_servers || node == "";
+    return matters && has_any_between(ticks, from, to);
+  });
+}
 
 Step share_step(Step::Action action, Time at, std::size_t start, std::string text) {
   return {.action = action,
@@ -38,14 +53,17 @@ std::string shared_record_text(const Receipt& receipt) {
   return fmt::format("record {} of {}", receipt.position, receipt.queue);
 }
 
-Step delivery_step(const Exchange& fetch, Time at, std::int64_t attempt, const Receipt& receipt) {
-  Step step = share_step(Step::Action::received, at, fetch.start,
+/// `fetch` may be null.
+Step delivery_step(const Exchange* fetch, Time at, std::size_t start, std::int64_t attempt,
+                   const Receipt& receipt) {
+  const std::optional<Time> responded = fetch == nullptr ? std::nullopt : fetch->responded;
+  Step step = share_step(Step::Action::received, at, start,
                          fmt::format("acquired it (attempt {}){}", attempt,
-                                     fetch.responded ? "" : ", but did not get to see it"));
+                                     responded ? "" : ", but did not get to see it"));
   step.phrase = "acquired " + shared_record_text(receipt);
-  step.request = &fetch;
-  step.responded = fetch.responded;
-  if (!fetch.responded) step.outcome = Step::Outcome::unknown;
+  step.request = fetch;
+  step.responded = responded;
+  if (!responded) step.outcome = Step::Outcome::unknown;
   return step;
 }
 
@@ -84,48 +102,6 @@ std::string_view ShareAck::verb() const {
   return "acknowledged";
 }
 
-// --- the events ---
-
-void ShareLog::add_request(const Exchange& request) {
-  const SharePart& part = request.share;
-  if (part.closes_session) session_ends_[part.member].insert(request.sent);
-  partitions_of_[part.connection].insert(part.partitions.begin(), part.partitions.end());
-
-  // A broker knows the owner of a record only by its member id.
-  const auto is_own = [&](const Hold& hold) { return hold.fetch->share.member == part.member; };
-  for (const ShareAck& ack : part.acks) {
-    auto& records = holds_[ack.partition];
-    for (auto record = records.lower_bound(ack.first);
-         record != records.end() && record->first <= ack.last; ++record) {
-      const auto hold = std::find_if(record->second.rbegin(), record->second.rend(), is_own);
-      if (hold == record->second.rend()) continue;
-      (ack.type == AcknowledgeType::renew ? hold->renewals : hold->acks)
-          .push_back({&request, &ack});
-    }
-  }
-}
-
-void ShareLog::add_delivery(const Exchange& fetch, Time now) {
-  for (const OffsetSpan& span : fetch.offsets) {
-    for (std::int64_t offset = span.first; offset < span.end; ++offset)
-      holds_[span.partition][offset].push_back({&fetch, span.attempt, now});
-  }
-}
-
-void ShareLog::add_lost_fetch(const Exchange& fetch, Time now) {
-  lost_fetches_.push_back(
-      {fetch.start, fetch.share.connection, fetch.share.group, fetch.sent, now});
-}
-
-void ShareLog::end_connection(std::size_t connection, Time now) {
-  if (!group_of.empty()) connection_ends_.try_emplace(connection, now);
-}
-
-void ShareLog::note_start_offset(const std::string& group, const std::string& partition,
-                                 std::int64_t offset, Time now) {
-  start_offsets_[{group, partition}].try_emplace(offset, now);
-}
-
 // --- the state of a record ---
 
 bool ShareLog::reads(const std::string& partition) const {
@@ -142,7 +118,7 @@ std::span<const ShareLog::Hold> ShareLog::holds_of(const Receipt& receipt) const
 const std::string& ShareLog::group_for(const Receipt& receipt) const {
   ENSURE(reads(receipt.queue));
   const std::span<const Hold> holds = holds_of(receipt);
-  return holds.empty() ? group_of.at(topic_in(receipt.queue)) : holds.back().fetch->share.group;
+  return holds.empty() ? group_of.at(topic_in(receipt.queue)) : holds.back().group;
 }
 
 ShareSettings ShareLog::settings_for(const Receipt& receipt) const {
@@ -160,7 +136,7 @@ std::optional<Time> ShareLog::passed_at(const Receipt& receipt) const {
 bool ShareLog::is_confirmed(const Receipt& receipt) const {
   const std::span<const Hold> holds = holds_of(receipt);
   return std::ranges::any_of(holds, [&](const Hold& hold) {
-    return hold.fetch->share.group == holds.back().fetch->share.group &&
+    return hold.group == holds.back().group &&
            std::ranges::any_of(hold.acks, [](const SentAck& sent) {
              return sent.ack->is_final() && sent.ack->effect == ShareAck::Effect::applied;
            });
@@ -173,8 +149,8 @@ bool ShareLog::is_finished(const Receipt& receipt) const {
 
 bool ShareLog::is_held(const Receipt& receipt, const ProcessTrace& processes) const {
   const std::span<const Hold> holds = holds_of(receipt);
-  return !holds.empty() && holds.back().fetch->responded &&
-         !processes.starts[holds.back().fetch->start].ended;
+  return !holds.empty() && holds.back().fetch != nullptr && holds.back().fetch->responded &&
+         !processes.starts[holds.back().start].ended;
 }
 
 bool ShareLog::has_final_ack(const Receipt& receipt) const {
@@ -185,69 +161,52 @@ bool ShareLog::has_final_ack(const Receipt& receipt) const {
 
 bool ShareLog::is_locked(const Receipt& receipt, Time now) const {
   const std::span<const Hold> holds = holds_of(receipt);
-  return !holds.empty() &&
-         now < holds.back().began + holds.back().fetch->share.lock + share_margin &&
-         !is_finished(receipt);
+  if (holds.empty() || holds.back().end) return false;
+  return holds.back().renewals.empty() || now < holds.back().began + holds.back().lock;
 }
 
-// A renewal that a fault has kept from the broker counts, so the hold's early end is that fault's.
-Time ShareLog::Hold::expiry() const {
-  Time at = began + fetch->share.lock;
-  for (const auto& [request, ack] : renewals) {
-    const bool is_invalid = ack->error == protocol::ErrorCode::invalid_record_state ||
-                            ack->error == protocol::ErrorCode::invalid_request;
-    if (request->sent < at && !is_invalid) at = request->sent + fetch->share.lock;
-  }
-  return at;
+// --- who has ended a hold ---
+
+std::optional<Time> ShareLog::session_closed_at(const Hold& hold) const {
+  const std::set<Time>& closed = sessions_.at({hold.member, hold.broker}).closed;
+  const auto first = closed.lower_bound(hold.fetch == nullptr ? hold.began : hold.fetch->sent);
+  return first != closed.end() && *first <= hold.end->at ? std::optional(*first) : std::nullopt;
 }
 
-bool ShareLog::may_have_acquired(const LostFetch& fetch, const Receipt& receipt) const {
-  const auto named = partitions_of_.find(fetch.connection);
-  return named != partitions_of_.end() && named->second.contains(receipt.queue) &&
-         fetch.group == group_for(receipt) &&
-         fetch.sent <= passed_at(receipt).value_or(no_deadline);
-}
+bool ShareLog::was_ended_by_fault(const Hold& hold, Seen seen) const {
+  const HoldEnd& end = *hold.end;
+  const ProgramStart& process = seen.processes().starts[hold.start];
+  if (end.cause == HoldEnd::Cause::leader) return true;
 
-ShareLog::HoldEnd ShareLog::end_of(const Receipt& receipt, std::size_t index, Seen seen) const {
-  const std::span<const Hold> holds = holds_of(receipt);
-  const Hold& hold = holds[index];
-  const Exchange& fetch = *hold.fetch;
-  const ProgramStart& process = seen.processes().starts[fetch.start];
-
-  const Time expires = hold.expiry();
-  const std::set<Time>& slowed = seen.run().slowed;
-  const bool was_hindered = slowed.lower_bound(hold.began) != slowed.upper_bound(expires) ||
-                            fetch.responded.value_or(no_deadline) > hold.began + share_margin ||
-                            std::ranges::any_of(seen.run().outages, [&](const Outage& outage) {
-                              return outage.from < expires && hold.began < outage.to;
-                            });
-  HoldEnd first{expires, was_hindered, "its lock ran out"};
-  // The broker's timer has begun a little earlier than the hold.
-  if (index + 1 < holds.size() && holds[index + 1].began <= first.at) {
-    first.at = holds[index + 1].began - 1ns;
-    if (first.at + share_margin < expires) first = {first.at, true, "the broker took it back"};
+  // The program's first acknowledgement decides. If that was to finish the record, it has failed.
+  if (!hold.acks.empty() && hold.acks.front().request->sent <= end.at) {
+    const auto& [request, ack] = hold.acks.front();
+    return ack->is_final() || was_stopped_until(process, request->sent);
   }
 
-  const auto consider = [&first](const HoldEnd& end) {
-    if (end.at < first.at) first = end;
+  if (end.cause == HoldEnd::Cause::session) {
+    if (const std::optional<Time> closed = session_closed_at(hold))
+      return was_stopped_until(process, *closed);
+    const auto closed = closed_connections_.find(end.connection);
+    if (closed == closed_connections_.end() || closed->second > end.at) return true;
+  }
+  if (process.ended.value_or(no_deadline) <= end.at) return was_stopped_until(process, end.at);
+
+  // The lock has run out, or the program has closed the connection. A client library does the
+  // latter when a broker does not respond, whereas any server can hold up the work on a record.
+  const auto has_failed = [&](const SentAck& sent) {
+    return sent.request->sent <= end.at && sent.ack->effect != ShareAck::Effect::applied &&
+           sent.ack->error != protocol::ErrorCode::invalid_record_state &&
+           sent.ack->error != protocol::ErrorCode::invalid_request;
   };
-  if (process.ended) consider({*process.ended, !has_exited_itself(process)});
-  if (const auto end = connection_ends_.find(fetch.share.connection); end != connection_ends_.end())
-    consider(has_ended_around(process, end->second)
-                 ? HoldEnd{end->second, !has_exited_itself(process)}
-                 : HoldEnd{end->second, true, "its connection ended"});
-
-  for (const auto& [request, ack] : hold.acks) {
-    if (ack->is_final() && request->sent <= first.at) first.is_by_fault = true;
-    if (request->has_left && ack->effect != ShareAck::Effect::refused)
-      consider({request->sent, ack->is_final() || was_stopped_until(process, request->sent)});
-  }
-  if (const auto ends = session_ends_.find(fetch.share.member); ends != session_ends_.end()) {
-    if (const auto end = ends->second.lower_bound(fetch.sent); end != ends->second.end())
-      consider({std::max(*end, hold.began), was_stopped_until(process, *end),
-                "its consumer was closed"});
-  }
-  return first;
+  const auto was_hit = [&](std::size_t connection) {
+    const auto faults = faults_.find(connection);
+    return faults != faults_.end() && has_any_between(faults->second, hold.began, end.at);
+  };
+  const bool has_expired = end.cause == HoldEnd::Cause::expired;
+  if (has_expired && (hold.fetch == nullptr || !hold.fetch->responded)) return true;
+  return was_stopped_until(process, end.at) || std::ranges::any_of(hold.renewals, has_failed) ||
+         was_hit(end.connection) || was_hindered(process, hold.began, end.at, has_expired, seen);
 }
 
 ShareLog::Fate ShareLog::fate_of(const FedRecord& record, Seen seen) const {
@@ -256,51 +215,44 @@ ShareLog::Fate ShareLog::fate_of(const FedRecord& record, Seen seen) const {
   if (!is_finished(receipt)) return Fate::open;
 
   const std::span<const Hold> holds = holds_of(receipt);
-  const auto may_have_finished = [](const SentAck& sent) {
-    return sent.ack->is_final() && sent.request->has_left &&
-           sent.ack->effect == ShareAck::Effect::unknown;
-  };
-  if (!holds.empty() && std::ranges::any_of(holds.back().acks, may_have_finished))
-    return Fate::acknowledged;
+  if (holds.empty() || !holds.back().end) return Fate::dropped;
+  if (holds.back().end->cause == HoldEnd::Cause::finished) return Fate::acknowledged;
+  if (!holds.back().end->was_last_attempt) return Fate::dropped;
 
-  // A fetch without a response may have acquired the record too.
-  const Time last_seen = holds.empty() ? record.written : holds.back().began;
-  std::int64_t attempts = holds.empty() ? 0 : holds.back().attempt;
-  bool has_fault_lost_fetch = false;
-  for (const LostFetch& fetch : lost_fetches_) {
-    if (!may_have_acquired(fetch, receipt)) continue;
-    const Time ended = fetch.ended;
-    const ProgramStart& process = seen.processes().starts[fetch.start];
-    if (ended >= last_seen) ++attempts;
-    if (ended >= record.written &&
-        !(has_exited_itself(process) && has_ended_around(process, ended)))
-      has_fault_lost_fetch = true;
-  }
-  const ShareSettings own = settings_for(receipt);
-  if (attempts < own.attempts_max || (holds.empty() && own.starts_at_end)) return Fate::dropped;
-
-  std::int64_t by_program = 0;
-  for (std::size_t index = 0; index < holds.size(); ++index) {
-    if (!end_of(receipt, index, seen).is_by_fault) ++by_program;
-  }
-  const bool shows_fault = by_program < std::ssize(holds) || has_fault_lost_fetch;
-  return by_program < own.attempts_max && shows_fault ? Fate::exhausted : Fate::given_up;
+  // A new leader forgets attempts, so there may be more holds than the limit.
+  const auto by_faults = std::ranges::count_if(
+      holds, [&](const Hold& hold) { return !hold.end || was_ended_by_fault(hold, seen); });
+  const bool had_all_attempts = std::ssize(holds) - by_faults >= holds.back().attempt;
+  return by_faults == 0 || had_all_attempts ? Fate::given_up : Fate::exhausted;
 }
 
 // --- its history ---
 
+std::string_view ShareLog::end_text(const Hold& hold, Seen seen) const {
+  const Time at = hold.end->at;
+  if (at >= seen.run().ended) return {};
+  if (hold.end->cause == HoldEnd::Cause::session && session_closed_at(hold))
+    return "its consumer was closed";
+  if (seen.processes().starts[hold.start].ended.value_or(no_deadline) <= at) return {};
+
+  switch (hold.end->cause) {
+    case HoldEnd::Cause::expired: return "its lock ran out";
+    case HoldEnd::Cause::session: return "its connection ended";
+    case HoldEnd::Cause::leader: return "its lock ended with the partition's leader";
+    case HoldEnd::Cause::log_start: return "it was deleted from the log";
+    default: return {};
+  }
+}
+
 void ShareLog::add_steps(const FedRecord& record, Seen seen, Steps& steps) const {
   const Receipt& receipt = record.receipt;
-  const std::span<const Hold> holds = holds_of(receipt);
-  for (std::size_t index = 0; index < holds.size(); ++index) {
-    const Hold& hold = holds[index];
-    steps.push_back(delivery_step(*hold.fetch, hold.began, hold.attempt, receipt));
+  for (const Hold& hold : holds_of(receipt)) {
+    steps.push_back(delivery_step(hold.fetch, hold.began, hold.start, hold.attempt, receipt));
     for (const auto& [request, ack] : hold.acks)
       steps.push_back(share_ack_step(*request, *ack, receipt));
-    if (const HoldEnd end = end_of(receipt, index, seen);
-        !end.text.empty() && end.at < seen.run().ended)
+    if (const std::string_view text = hold.end ? end_text(hold, seen) : ""; !text.empty())
       steps.push_back(
-          share_step(Step::Action::returned, end.at, hold.fetch->start, std::string(end.text)));
+          share_step(Step::Action::returned, hold.end->at, hold.start, std::string(text)));
   }
 
   const Fate fate = fate_of(record, seen);
@@ -316,9 +268,11 @@ void ShareLog::add_steps(const FedRecord& record, Seen seen, Steps& steps) const
 
 void ShareLog::add_stall_steps(const FedRecord& record, Seen seen, Steps& steps) const {
   const std::span<const Hold> holds = holds_of(record.receipt);
-  if (holds.empty() || end_of(record.receipt, holds.size() - 1, seen).at < seen.run().ended) return;
+  if (holds.empty() || holds.back().fetch == nullptr) return;
   const Hold& hold = holds.back();
-  steps.emplace_back(delivery_step(*hold.fetch, hold.began, hold.attempt, record.receipt))
+  if (hold.end && hold.end->at < seen.run().ended) return;
+  steps
+      .emplace_back(delivery_step(hold.fetch, hold.began, hold.start, hold.attempt, record.receipt))
       .traits.add(Trait::holding);
 }
 

@@ -1,12 +1,14 @@
 // ShareLog follows each record through a program's share groups (KIP-932): who held it, how each
 // hold ended, and whether the brokers will deliver it again. Pure.
 //
-// A broker tells no member that it has given a record up. So a record is finished when a response
-// confirms its acknowledgement, or when its group's start offset has passed it (share_admin.h).
+// It has two sources. The proxy shows what the program sent and received. The partition's leader
+// shows what no response has: each lock, also if the response was lost, the event that ended it,
+// and the stored start offset. A record is finished when a response confirms its acknowledgement,
+// or when that start offset has passed it.
 #pragma once
 
 #include "app/trace/trace_view.h"
-#include "broker/protocol/messages/share_fetch.h"
+#include "broker/share/observation.h"
 
 namespace faultline::harness {
 
@@ -32,11 +34,11 @@ struct ShareAck {
 struct SharePart {
   std::string group{};
   std::string member{};
+  std::int32_t broker = 0;
   std::size_t connection = 0;
   bool closes_session = false;
   std::vector<std::string> partitions{};  // Those that the request names.
   std::vector<ShareAck> acks{};
-  Duration lock{};  // Of the records in its response.
 };
 
 /// The defaults are those of Apache Kafka, except for the two that share_admin.h sets.
@@ -58,15 +60,27 @@ class ShareLog {
     dropped,       // The start offset has passed it, although it had attempts left.
   };
 
+  /// One partition of one group, on one broker.
+  struct Leader {
+    std::string group;
+    std::string partition;
+    std::int32_t broker = 0;
+
+    auto operator<=>(const Leader&) const = default;
+  };
+
   /// Takes a request that is about to leave. Requires: it keeps its address, as does `fetch`.
   void add_request(const Exchange& request);
-  /// Takes the records that a broker has locked for a member, who may never see them.
-  void add_delivery(const Exchange& fetch, Time now);
-  /// Takes a ShareFetch whose connection has ended before its response.
-  void add_lost_fetch(const Exchange& fetch, Time now);
-  void end_connection(std::size_t connection, Time now);
-  void note_start_offset(const std::string& group, const std::string& partition,
-                         std::int64_t offset, Time now);
+  /// Takes a response with records, which the program may still fail to receive.
+  void add_delivery(const Exchange& fetch);
+  /// Call this when a fault begins to refuse, change or delay a message of a connection.
+  void note_fault(std::size_t connection, Time now);
+  /// Call this if the program's side is the first to end a connection.
+  void close_connection(std::size_t connection, Time now);
+  /// Takes a decision of a leader, and its window after that decision.
+  void observe(const Leader& leader, const share::Decision& decision, const share::Window& window,
+               const share::Rules& rules, Time now);
+  void end_broker(std::int32_t broker, Time now);
 
   bool reads(const std::string& partition) const;
   bool is_finished(const Receipt& receipt) const;
@@ -74,7 +88,7 @@ class ShareLog {
   bool is_held(const Receipt& receipt, const ProcessTrace& processes) const;
   /// Returns whether the program has tried to accept or to reject the record.
   bool has_final_ack(const Receipt& receipt) const;
-  /// Returns whether the first lock of the record's last delivery may still run.
+  /// Returns whether the record is locked. A renewal does not extend that time.
   bool is_locked(const Receipt& receipt, Time now) const;
   Fate fate_of(const FedRecord& record, Seen seen) const;
   /// Requires: reads(receipt.queue), as do the next two.
@@ -93,46 +107,62 @@ class ShareLog {
     const Exchange* request;
     const ShareAck* ack;
   };
-  /// One delivery of one record.
+  struct HoldEnd {
+    enum class Cause : std::uint8_t { finished, released, expired, session, leader, log_start };
+
+    Cause cause;
+    Time at;
+    std::size_t connection;  // The one that the member's session had.
+    bool was_last_attempt;
+  };
+  /// One lock of one record.
   struct Hold {
-    const Exchange* fetch;
+    std::string group;
+    std::string member;
+    std::int32_t broker;
+    std::size_t start;     // The member's process.
     std::int64_t attempt;  // The broker's count, which a new leader may lower.
     Time began;
-    std::vector<SentAck> acks{};  // Without renewals.
+    Duration lock;
+    const Exchange* fetch = nullptr;  // It is null if the response has not reached the proxy.
+    std::vector<SentAck> acks{};      // Without renewals.
     std::vector<SentAck> renewals{};
-
-    Time expiry() const;
+    std::optional<HoldEnd> end{};
   };
-  struct HoldEnd {
-    Time at;
-    bool is_by_fault;
-    std::string_view text{};  // Empty if another step shows it.
-  };
-  struct LostFetch {
+  struct Session {
     std::size_t start;
     std::size_t connection;
-    std::string group;
-    Time sent;
-    Time ended;
+    std::set<Time> closed{};  // When the member has sent the requests that closed its sessions.
   };
+  struct Led {
+    std::map<std::int64_t, std::size_t> locked;  // For each offset, the index of its hold.
+    std::map<std::uint64_t, std::int64_t> unstored_starts;  // By the window's version.
+  };
+
+  void add_holds(const Leader& leader, const share::Decision& decision, Duration lock, Time now);
+  void end_holds(const Leader& leader, const share::Decision& decision, const share::Window* window,
+                 std::int64_t attempts_max, Time now);
+  void note_start_offset(const Leader& leader, const share::Window& window, bool is_load, Time now);
 
   std::span<const Hold> holds_of(const Receipt& receipt) const;
   const std::string& group_for(const Receipt& receipt) const;
   bool is_confirmed(const Receipt& receipt) const;
-  /// Returns when the start offset was first seen behind the record.
+  /// Returns when the stored start offset passed the record.
   std::optional<Time> passed_at(const Receipt& receipt) const;
-  bool may_have_acquired(const LostFetch& fetch, const Receipt& receipt) const;
-  /// Returns the first event that has ended the hold at this index of holds_of().
-  HoldEnd end_of(const Receipt& receipt, std::size_t index, Seen seen) const;
+  /// These three require: the hold has ended. The first returns when the program sent the request
+  /// that closed its session.
+  std::optional<Time> session_closed_at(const Hold& hold) const;
+  bool was_ended_by_fault(const Hold& hold, Seen seen) const;
+  /// Returns an empty text if another step shows the end.
+  std::string_view end_text(const Hold& hold, Seen seen) const;
 
   std::map<std::string, std::map<std::int64_t, std::vector<Hold>>> holds_;  // By partition, offset.
-  /// For each group and partition, when each start offset was first seen.
+  std::map<Leader, Led> led_;
+  /// For each group and partition, when each start offset was first stored.
   std::map<std::pair<std::string, std::string>, std::map<std::int64_t, Time>> start_offsets_;
-  std::map<std::size_t, Time> connection_ends_;
-  /// The partitions that a connection's requests have named. A session names each only once.
-  std::map<std::size_t, std::set<std::string>> partitions_of_;
-  std::map<std::string, std::set<Time>> session_ends_;  // When each member has closed a session.
-  std::vector<LostFetch> lost_fetches_;
+  std::map<std::pair<std::string, std::int32_t>, Session> sessions_;  // By member and broker.
+  std::map<std::size_t, Time> closed_connections_;
+  std::map<std::size_t, std::set<Time>> faults_;  // By connection.
 };
 
 }  // namespace faultline::harness

@@ -112,9 +112,9 @@ void WireLog::read_share_response(Exchange& exchange, const Message& response) {
     positions.try_emplace({exchange.start, name});
 
   // A lock limits the time for a member's work, as the rebalance timeout of a consumer group does.
-  exchange.share.lock = fetched.acquisition_lock_timeout_ms * 1ms;
-  timeouts.redelivery = std::max(timeouts.redelivery, exchange.share.lock);
-  timeouts.rebalance = std::max(timeouts.rebalance, exchange.share.lock);
+  const Duration lock = fetched.acquisition_lock_timeout_ms * 1ms;
+  timeouts.redelivery = std::max(timeouts.redelivery, lock);
+  timeouts.rebalance = std::max(timeouts.rebalance, lock);
 
   for (const auto& topic : fetched.responses) {
     for (const auto& partition : topic.partitions) {

@@ -59,6 +59,7 @@ class ClusterDeployment final : public KafkaDeployment {
       return node.value() < hosts_.size() ? hosts_[node.value()]->broker() : nullptr;
     };
 
+    state_.share_listener = &share_listener;
     state_.led_epochs.emplace();
     world_.on_event([this](const sim::TraceEvent& traced) {
       log_trace_event(state_, traced);

@@ -6,6 +6,7 @@
 
 #include "checkers/log/bounds.h"
 #include "harness/run/run.h"
+#include "harness/systems/kafka/shares/share_listener.h"
 
 namespace faultline {
 class Broker;
@@ -34,6 +35,7 @@ class KafkaDeployment : public Deployment {
   BrokerOn broker_on;
   /// Called at the end with the measurements for each [[property]]. May be null.
   OnSamples on_samples;
+  ShareListener share_listener;  // Only our own simulated brokers call it.
 };
 
 /// Deploys the servers of a scenario, and our own clients.

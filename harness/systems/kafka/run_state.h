@@ -44,6 +44,7 @@ struct UnexpectedError {
 
 struct ServedLog;
 struct ShareHandovers;
+struct ShareListener;
 struct Stability;
 class SecureCluster;
 
@@ -151,6 +152,7 @@ struct RunState final : ClientHistory {
   GroupLedger groups;
   DamageLedger damage;
   std::shared_ptr<ShareHandovers> share_handovers;  // The ShareMonitors of all brokers share it.
+  const ShareListener* share_listener = nullptr;    // It is set if the brokers are simulated.
   SecureCluster* security = nullptr;  // This pointer is set only with `cluster.secure`.
   /// When an admin last asked for a server to become a voter, by server id. The server may become a
   /// voter for as long as the request may be in flight.

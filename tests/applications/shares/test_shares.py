@@ -45,6 +45,30 @@ def test_kills_that_use_up_the_attempts_are_no_loss(kills, worker, tmp_path):
     assert ("1 exhausted by faults" in " ".join(text.split())) == (kills == 5), text
 
 
+def test_children_that_crash_use_up_the_attempts_themselves(worker, tmp_path):
+    """The connection ends and the process goes on, as it does when a fault breaks a connection."""
+    (tmp_path / "errors.toml").write_text(f"""
+        duration = "40s"
+        topic = [{{ name = "in" }}]
+        [[program]]
+        use = "http://api:80"
+        [[program]]
+        command = {json.dumps([*worker, "calls", "forks"])}
+        reads = ["in"]
+        writes = ["api:POST /invoices"]
+        records = 8
+        settle = "5s"
+        [[fault]]
+        at = "0s"
+        kind = "lasting_error"
+        node = "actor"
+        when = "before HTTP write"
+        for = "30s"
+        """)
+    text = faultline("run", "errors.toml", cwd=tmp_path, status=1).text
+    assert "share.delivery.count.limit" in text, text
+
+
 # A mistake, the options that show it, and the habits of a faulty and of a fixed worker.
 PAIRS = [
     ("share-early-ack", "kill", "implicit early", "implicit"),

@@ -3,6 +3,7 @@
 It reads the topic `in`. It writes to the topic `out`, or with `calls` to a mock server.
 """
 
+import os
 import sys
 import time
 import urllib.request
@@ -33,6 +34,8 @@ def handle(value):
             write(value)
             return AcknowledgeType.ACCEPT
         except OSError:
+            if "forks" in HABITS:
+                os._exit(1)
             if HABITS & {"releases", "rejects"}:
                 return AcknowledgeType.RELEASE if "releases" in HABITS else AcknowledgeType.REJECT
             time.sleep(1)
@@ -45,6 +48,11 @@ if "latest" in HABITS:
     entry = admin.ConfigEntry("share.auto.offset.reset", "latest", incremental_operation=operation)
     group = admin.ConfigResource("group", "workers", incremental_configs=[entry])
     client.incremental_alter_configs([group])[group].result()
+
+# A parent outlives the child that does the work, and starts another one.
+while "forks" in HABITS and os.fork():
+    os.wait()
+    time.sleep(2)
 
 linger = 200 if "no-flush" in HABITS else 0
 producer = Producer(BROKERS | {"enable.idempotence": True, "linger.ms": linger})

@@ -1,7 +1,6 @@
-// What the requests of a share group show about a record, and who has used up its attempts.
+// What the requests of a share group and its leader show about a record, and who has used up its
+// attempts.
 #include "app/servers/kafka/share_log.h"
-
-#include <rapidcheck.h>
 
 #include "app/servers/kafka/responses.h"
 #include "catch2.h"
@@ -12,168 +11,234 @@ namespace {
 
 using Fate = ShareLog::Fate;
 using AckType = protocol::AcknowledgeType;
+using ShareDecision = share::Decision::Kind;
 
-/// How an attempt ends. The program causes the first four, and a fault the others.
+/// How an attempt ends. The program causes those before `kill`, and a fault the others.
 enum class AttemptEnd : std::uint8_t {
   release,
   exit,
   close,
+  disconnect,
   expiry,
+  expiry_beside_a_pause,
+  refused_renewal,
   kill,
   sigterm,
   lost_response,
-  lost_fetch,
+  unseen,
+  timeout,
   outage,
-  new_leader,
+  pause,
+  injected_error,
   refused_accept,
+  lost_renewal,
   count
 };
 
-/// A run in which a share group reads record 0 of in-0.
+/// A run in which a share group reads record 0 of in-0. The leader has the broker's own Window.
 struct SharedRun {
-  SharedRun() { log.group_of["in"] = "g"; }
+  SharedRun() {
+    log.group_of["in"] = "g";
+    trace.ended = no_deadline;
+    trace.starts = {{.node = "other"}, {.node = "own"}};
+    load();
+  }
 
-  Exchange& request(protocol::ApiKey api) {
+  void decided(const share::Decision& decision) {
+    log.observe({"g", "in-0"}, decision, *window, rules, now += 1ms);
+  }
+  /// A leader begins with what has been stored.
+  void load() {
+    window = std::make_unique<share::Window>(stored_start, stored, tally);
+    decided({ShareDecision::loaded});
+  }
+  void store() {
+    stored_start = window->start();
+    stored = window->unstored();
+    window->mark_stored(window->version());
+    decided({ShareDecision::stored});
+  }
+
+  Exchange& send(protocol::ApiKey api, SharePart part = {}) {
+    part.group = "g";
+    part.member = member.text();
+    part.connection = connection;
     now += 10ms;
-    return exchanges.emplace_back(
-        Exchange{.start = trace.starts.size() - 1,
-                 .api = api,
-                 .sent = now,
-                 .has_left = true,
-                 .responded = now,
-                 .share = {.group = "g", .member = "m", .connection = connection, .lock = 30s}});
-  }
-
-  Exchange& deliver() {
-    Exchange& fetch = request(protocol::ApiKey::share_fetch);
-    fetch.offsets = {{"in-0", 0, 1, 1, ++attempts}};
-    log.add_delivery(fetch, now);
-    return fetch;
-  }
-
-  void acknowledge(AckType type, ShareAck::Effect effect = ShareAck::Effect::applied) {
-    Exchange& sent = request(protocol::ApiKey::share_acknowledge);
-    sent.share.acks = {{"in-0", 0, INT64_MAX, type, effect}};
+    Exchange& sent = exchanges.emplace_back(Exchange{.start = trace.starts.size() - 1,
+                                                     .api = api,
+                                                     .sent = now,
+                                                     .has_left = true,
+                                                     .share = std::move(part)});
     log.add_request(sent);
+    return sent;
   }
 
-  void end_process(bool exits) {
-    log.end_connection(connection++, now += 10ms);
-    trace.starts.back().ended = now + 1ms;
-    if (exits) trace.starts.back().exit = sim::process::Exit{};
-    trace.starts.emplace_back();
+  void deliver(bool arrives = true) {
+    Exchange& fetch = send(protocol::ApiKey::share_fetch);
+    const share::LogSpan span{{0, 0}};
+    const auto acquired = window->acquire(member, {.max_records = 1}, {&span, 1}, rules, now);
+    decided({.kind = ShareDecision::acquired, .member = member.text(), .acquired = acquired});
+    if (!arrives) return;
+    fetch.offsets = {{"in-0", 0, 1, 1, acquired.at(0).delivery_count}};
+    fetch.responded = now;
+    log.add_delivery(fetch);
   }
 
-  void lose_fetch(const std::string& partition) {
-    Exchange& fetch = request(protocol::ApiKey::share_fetch);
-    fetch.share.partitions = {partition};
-    log.add_request(fetch);
-    log.add_lost_fetch(fetch, now);
+  /// Unless it is refused, the leader applies it.
+  ShareAck& acknowledge(AckType type, ShareAck::Effect effect = ShareAck::Effect::applied) {
+    Exchange& sent =
+        send(protocol::ApiKey::share_acknowledge, {.acks = {{"in-0", 0, 0, type, effect}}});
+    if (effect != ShareAck::Effect::refused) {
+      const protocol::AcknowledgementBatch batch{0, 0, {type}};
+      window->acknowledge(member, {&batch, 1}, rules, now).value();
+      decided({ShareDecision::acknowledged, member.text(), {&batch, 1}});
+    }
+    return sent.share.acks.front();
+  }
+
+  void end_session() {
+    if (window->release(member, rules)) decided({ShareDecision::released, member.text()});
     ++connection;
+  }
+  void disconnect() {
+    log.close_connection(connection, now += 10ms);
+    end_session();
+  }
+  void end_process(bool exits) {
+    trace.starts.back().ended = now;
+    if (exits) trace.starts.back().exit = sim::process::Exit{};
+    disconnect();
+    trace.starts.push_back({.node = "own"});
+  }
+  void expire() {
+    now += rules.lock_duration;
+    REQUIRE(window->expire(rules, now));
+    decided({ShareDecision::expired});
   }
 
   void attempt(AttemptEnd end) {
     using enum AttemptEnd;
     now += 2s;
-    if (end == lost_fetch) {
-      ++attempts;
-      return lose_fetch("in-0");
+    deliver(end != lost_response && end != unseen);
+    const auto add_outage = [&](const char* server) {
+      trace.outages.push_back({now, now + 1s, server});
+    };
+
+    switch (end) {
+      case release: acknowledge(AckType::release); return;
+      case exit: add_outage(""); return end_process(true);
+      case close:
+        send(protocol::ApiKey::share_acknowledge, {.closes_session = true});
+        return end_session();
+      case disconnect:
+        add_outage("database");
+        trace.slowed["database"].insert(now + 1ms);
+        trace.slowed[std::nullopt].insert(now + 1ms);
+        return this->disconnect();
+      case kill: return end_process(false);
+      case sigterm:
+        trace.starts.back().terminated = now;
+        acknowledge(AckType::release);
+        return end_process(true);
+      case lost_response: return end_session();
+      case timeout: add_outage(""); return this->disconnect();
+
+      case expiry_beside_a_pause: trace.slowed["other"].insert(now + 1s); break;
+      case refused_renewal:
+        acknowledge(AckType::renew, ShareAck::Effect::refused).error =
+            protocol::ErrorCode::invalid_record_state;
+        break;
+      case outage: add_outage("database"); break;
+      case pause: trace.slowed["own"].insert(now + 1s); break;
+      case injected_error: log.note_fault(connection, now); break;
+      case refused_accept: acknowledge(AckType::accept, ShareAck::Effect::refused); break;
+      case lost_renewal: acknowledge(AckType::renew, ShareAck::Effect::refused); break;
+      default: break;
     }
-
-    Exchange& fetch = deliver();
-    if (end == sigterm) trace.starts.back().terminated = now;
-    if (end == release || end == sigterm) acknowledge(AckType::release);
-    if (end == exit || end == kill || end == sigterm) end_process(end != kill);
-    if (end == refused_accept) acknowledge(AckType::accept, ShareAck::Effect::refused);
-    if (end == outage) trace.outages.push_back({now, now + 20s, ""});
-    if (end == expiry || end == outage || end == refused_accept) now += 30s;
-    if (end == lost_response) fetch.responded.reset();
-    if (end == lost_response || end == new_leader) log.end_connection(connection++, now + 1ms);
-    if (end != close) return;
-    request(protocol::ApiKey::share_acknowledge).share.closes_session = true;
-    log.add_request(exchanges.back());
+    expire();
   }
 
-  Fate fate() const { return log.fate_of(trace.input.front(), trace); }
-  Fate fate_when_passed() {
-    log.note_start_offset("g", "in-0", 1, now + 1s);
-    return fate();
-  }
+  const FedRecord& record() const { return trace.input.front(); }
+  Fate fate() const { return log.fate_of(record(), trace); }
 
   AppTrace trace = trace_with(program_with(), {});
   std::deque<Exchange> exchanges;
   ShareLog log;
   Time now{};
   std::size_t connection = 1;
-  std::int64_t attempts = 0;
+  const share::MemberId member{"m"};
+  const share::Rules rules;
+  share::Tally tally;
+  std::int64_t stored_start = 0;
+  std::vector<protocol::ShareStateBatch> stored;
+  std::unique_ptr<share::Window> window;
 };
 
 }  // namespace
 
 TEST_CASE("share log: a record is exhausted if and only if a fault has ended one of its attempts") {
-  CHECK(rc::check([] {
-    SharedRun run;
-    const int faulty = *rc::gen::inRange(0, 10);
-    bool has_fault = false;
-    for (int index = 0; index < 5; ++index) {
-      const AttemptEnd bound =
-          index == faulty || faulty == 5 ? AttemptEnd::count : AttemptEnd::kill;
-      const auto end = static_cast<AttemptEnd>(
-          *rc::gen::resize(100, rc::gen::inRange(0, static_cast<int>(bound))));
-      has_fault = has_fault || end >= AttemptEnd::kill;
-      run.attempt(end);
-      RC_ASSERT(run.fate() == Fate::open);
+  // Each way to end an attempt comes at each position, among each way in which the program does so.
+  for (int special = 0; special < static_cast<int>(AttemptEnd::count); ++special) {
+    for (int usual = 0; usual < static_cast<int>(AttemptEnd::kill); ++usual) {
+      for (int position = 0; position < 5; ++position) {
+        CAPTURE(special, usual, position);
+        SharedRun run;
+        for (int index = 0; index < 5; ++index) {
+          run.attempt(static_cast<AttemptEnd>(index == position ? special : usual));
+          REQUIRE(run.fate() == Fate::open);
+        }
+        run.store();
+        const bool has_fault = special >= static_cast<int>(AttemptEnd::kill);
+        REQUIRE(run.fate() == (has_fault ? Fate::exhausted : Fate::given_up));
+      }
     }
-    RC_ASSERT(run.fate_when_passed() == (has_fault ? Fate::exhausted : Fate::given_up));
-  }));
+  }
 }
 
 TEST_CASE("share log: faults excuse neither a record with attempts left nor a rejected one") {
   SharedRun run;
   for (int index = 0; index < 4; ++index) run.attempt(AttemptEnd::kill);
-  SECTION("attempts are left") { CHECK(run.fate_when_passed() == Fate::dropped); }
+  SECTION("attempts are left") {
+    run.stored_start = 1;
+    run.load();
+    CHECK(run.fate() == Fate::dropped);
+  }
   SECTION("the last attempt rejects it, without a response") {
     run.deliver();
     run.acknowledge(AckType::reject, ShareAck::Effect::unknown);
     CHECK(run.fate() == Fate::open);
-    CHECK(run.fate_when_passed() == Fate::acknowledged);
+    run.store();
+    CHECK(run.fate() == Fate::acknowledged);
   }
-}
-
-TEST_CASE("share log: a lost fetch excuses only a record that it could have acquired") {
-  SharedRun run;
-  for (int index = 0; index < 5; ++index) run.lose_fetch("in-1");
-  CHECK(run.fate_when_passed() == Fate::dropped);
-  run.now += 2s;
-  for (int index = 0; index < 5; ++index) run.lose_fetch("in-0");
-  CHECK(run.fate() == Fate::dropped);
-}
-
-TEST_CASE("share log: a lock that runs out after a refused renewal is no fault's work") {
-  SharedRun run;
-  for (int index = 0; index < 5; ++index) {
-    run.deliver();
-    run.now += 20s;
-    run.acknowledge(AckType::renew, ShareAck::Effect::refused);
-    run.exchanges.back().share.acks.front().error = protocol::ErrorCode::invalid_record_state;
-    run.now += 10s;
-  }
-  CHECK(run.fate_when_passed() == Fate::given_up);
-  run.trace.slowed.insert(Time{} + 5s);
-  CHECK(run.fate() == Fate::exhausted);
 }
 
 TEST_CASE("share log: an attempt that a new leader has forgotten excuses nothing") {
   SharedRun run;
-  run.attempt(AttemptEnd::new_leader);
-  run.attempts = 0;
+  run.deliver();
+  run.log.end_broker(0, run.now);
+  CHECK_FALSE(run.log.is_locked(run.record().receipt, run.now));
+  run.load();
   for (int index = 0; index < 5; ++index) run.attempt(AttemptEnd::release);
-  CHECK(run.fate_when_passed() == Fate::given_up);
+  run.store();
+  CHECK(run.fate() == Fate::given_up);
+}
+
+TEST_CASE("share log: a record that a failed leader has given up is open again") {
+  SharedRun run;
+  for (int index = 0; index < 4; ++index) run.attempt(AttemptEnd::release);
+  run.store();
+  run.attempt(AttemptEnd::release);
+  run.decided({ShareDecision::closed});
+  run.load();
+  CHECK(run.fate() == Fate::open);
+  run.deliver();
+  run.acknowledge(AckType::accept);
+  CHECK(run.fate() == Fate::acknowledged);
 }
 
 TEST_CASE("share log: a renewal keeps the lock, and only a confirmed ack finishes a record") {
   SharedRun run;
-  const FedRecord& record = run.trace.input.front();
+  const FedRecord& record = run.record();
   run.deliver();
   CHECK(run.log.is_locked(record.receipt, run.now + 29s));
   run.now += 20s;

@@ -5,11 +5,13 @@
 
 #include "broker/metadata/features.h"
 #include "broker/server/run_broker.h"
+#include "broker/share/manager.h"
 #include "harness/run/restart_delay.h"
 #include "harness/systems/broker_disks/second_disk.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
 #include "harness/systems/kafka/monitors/file_monitor.h"
 #include "harness/systems/kafka/monitors/replay_monitor.h"
+#include "harness/systems/kafka/shares/share_listener.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "quorum/node/recovery.h"
 
@@ -128,6 +130,10 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
     });
     histories_.watch(name(), broker.quorum());
     erasures_.note_opened(node_, broker);
+    if (broker.config().has_broker_role())
+      broker.shares().observe([this](const share::Observation& seen) {
+        state_.share_listener->decided(node_id(), seen);
+      });
     if (!state_.checks_invariants()) return;
     broker.quorum().on_step([this](const raft::Core& core, const raft::Effects& effects) {
       votes_.stepped(core, effects);
@@ -155,6 +161,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
   watch.on_going = [&] {
     broker_ = nullptr;
     look_ = nullptr;
+    state_.share_listener->ended(node_id());
   };
 
   if (state_.spec.cluster.directories.high == 1 || !config.has_broker_role())
