@@ -41,8 +41,10 @@ GroupStore::GroupStore(Commons& commons, std::string id) : commons_(commons), id
 GroupStore::~GroupStore() { charge(bytes_, 0); }
 
 void GroupStore::charge(std::size_t before, std::size_t now) {
+  ENSURE(before <= bytes_);
   bytes_ = bytes_ - before + now;
   commons_.bytes = commons_.bytes - before + now;
+  ENSURE(bytes_ <= commons_.bytes);  // The broker's budget includes each group.
 }
 
 // Large groups stop growing before memory is scarce for the small ones.

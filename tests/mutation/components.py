@@ -15,6 +15,12 @@ PATHS = {
     "log": ("broker/log/", "lib/runtime/disk.cc"),
     "quorum": ("lib/quorum/",),
     "controller": ("broker/controller/",),
+    "shares": (
+        "broker/share/",
+        "broker/server/handlers/share/",
+        "broker/coordinator/group/share_",
+        "broker/coordinator/group/group_machine_share",
+    ),
     "coordinators": ("broker/coordinator/",),
     "security": ("broker/security/",),
     "zookeeper": ("zookeeper/tree/", "zookeeper/server/"),

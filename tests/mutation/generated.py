@@ -20,6 +20,7 @@ import instrumented
 import recording
 import results
 import unit_tests
+from components import PATHS, component_of
 from overlay import HERE, ROOT
 
 from bench.hunts import duration
@@ -47,7 +48,8 @@ def select(options, mutants):
     hidden = {(one.path, one.line) for one in held_out if SAMPLES["held_out"]["hidden"]}
     shown = [one for one in mutants if (one.path, one.line) not in hidden]
     if not options.only:
-        return sample_of(shown, options.sample, options.seed), shown
+        within = [one for one in shown if options.component in (None, component_of(one.path))]
+        return sample_of(within, options.sample, options.seed), shown
     matches = [one for one in shown if options.only.search(str(one))]
     if not matches:
         sys.exit(f"no mutant matches {options.only.pattern}: `--only . --list` prints all")
@@ -58,20 +60,22 @@ class Measurement:
     def __init__(self, options, numbers):
         self.options, self.numbers = options, numbers
         version = hashlib.sha256(instrumented.PROGRAM.read_bytes()).hexdigest()[:16]
-        self.folder = ROOT / "build/mutation" / version
+        self.folder = ROOT / "build/mutation" / "-".join([version, *options.focus])
         limits = f"{options.runs}-runs" if options.runs else f"{options.hunt}s-{options.each}s"
         self.saved = self.folder / (limits + "-blind" * options.held_out)
         self.saved.mkdir(parents=True, exist_ok=True)
         self.runs, self.marks, self.deadline = [], b"", None
 
     def record(self, pool):
-        def runs_of(system):
-            share, runs = SHARES[system], self.options.runs
-            return recording.record(
-                self.folder, system, self.options.hunt * share, runs and max(1, round(runs * share))
-            )
+        focus = self.options.focus
+        shares = {"kafka": 1} if focus else SHARES
 
-        self.runs = sorted(sum(pool.map(runs_of, SHARES), []), key=lambda run: run.seconds)
+        def runs_of(system):
+            seconds, runs = self.options.hunt * shares[system], self.options.runs
+            runs_max = runs and max(1, round(runs * shares[system]))
+            return recording.record(self.folder, system, focus, seconds, runs_max)
+
+        self.runs = sorted(sum(pool.map(runs_of, shares), []), key=lambda run: run.seconds)
         marks = 0
         for run in self.runs:
             marks |= int.from_bytes(run.marks, "little")
@@ -94,11 +98,10 @@ class Measurement:
                 }
         return {"outcome": "not noticed", "runs": len(runs)}
 
-    @staticmethod
-    def hunt(number, systems, seconds):
-        runs = 0
+    def hunt(self, number, systems, seconds):
+        runs, variables = 0, {"FAULTLINE_MUTANT": str(number)}
         for system in systems:
-            tally = recording.hunt(system, seconds, {"FAULTLINE_MUTANT": str(number)})
+            tally = recording.hunt(system, self.options.focus, seconds, variables)
             runs += tally["runs"]
             if tally["causes"]:
                 return {"outcome": "killed", "by": tally["causes"][0]["rule"], "runs": runs}
@@ -161,6 +164,14 @@ def parse_options():
     which.add_argument(
         "--held-out", action="store_true", help="give each of the sample in samples.toml a hunt"
     )
+    parser.add_argument("--component", choices=PATHS, help="draw the sample from this component")
+    parser.add_argument(
+        "--focus",
+        action="append",
+        default=[],
+        metavar="PROFILE",
+        help="hunt only in this built-in profile of the broker; may be repeated",
+    )
     parser.add_argument("--seed", type=int, default=1, help="another seed is another sample (1)")
     parser.add_argument(
         "--hunt",
@@ -191,6 +202,8 @@ def parse_options():
     parser.add_argument("--list", action="store_true", help="only print the mutants to try")
     parser.add_argument("--json", action="store_true", help="print the result as JSON")
     options = parser.parse_args()
+    if options.component and (options.held_out or options.only):
+        parser.error("--component is for a random sample: leave out --held-out and --only")
     if options.held_out and options.runs:
         parser.error("--held-out limits its hunts by time: leave out --runs")
     if options.sample < 0 or options.jobs < 1 or (options.runs or 0) < 0:

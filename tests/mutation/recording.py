@@ -53,11 +53,13 @@ def processor_seconds(pid):
     return total(pid) / os.sysconf("SC_CLK_TCK")
 
 
-def hunt(system, seconds, variables, runs_max=10**9, on_tick=lambda used: None):
-    """Runs the default hunt for this processor time, or to its first finding. Returns its tally."""
+def hunt(system, focus, seconds, variables, runs_max=10**9, on_tick=lambda used: None):
+    """Hunts for this processor time, or to the first finding. Without profiles in `focus` that is
+    the default hunt. Returns its tally."""
     with tempfile.TemporaryDirectory() as out, tempfile.TemporaryFile() as printed:
         command = [PROGRAM, "hunt", "--system", system, "--out", out, "--runs", str(runs_max)]
         command += "--first --no-reports --json --jobs 1 --budget 24h".split()
+        command += [f"--focus={profile}" for profile in focus]
         # Without PATH the hunt has the same profiles on every machine: it finds no real clients.
         with subprocess.Popen(
             command, env=variables, stdout=printed, stderr=subprocess.DEVNULL
@@ -78,7 +80,7 @@ def hunt(system, seconds, variables, runs_max=10**9, on_tick=lambda used: None):
     return tally
 
 
-def record(folder, system, seconds, runs_max=None):
+def record(folder, system, focus, seconds, runs_max=None):
     """Returns the runs of a hunt without a mutant. A complete recording in `folder` is reused."""
     file = folder / f"{system}-{runs_max or f'{seconds:g}s'}.runs"
     times = file.with_suffix(".times")
@@ -88,6 +90,7 @@ def record(folder, system, seconds, runs_max=None):
         sizes = []
         tally = hunt(
             system,
+            focus,
             float("inf") if runs_max else seconds,
             {"FAULTLINE_MUTANT_MARKS": str(file)},
             runs_max or 10**9,
