@@ -126,7 +126,7 @@ def parse_options():
         help="how often a leader is killed (20; one of Kafka at most twice; shares: at most 5)",
     )
     parser.add_argument(
-        "--records", type=int, default=1_000_000, help="shares: the records of one run (1000000)"
+        "--records", type=int, default=100_000, help="shares: the records of one run (100000)"
     )
     parser.add_argument("--json", action="store_true", help="print the measurements as JSON")
     options = parser.parse_args()
