@@ -70,6 +70,23 @@ void print(const std::vector<ConfigEntry>& entries, bool json) {
   if (!json && entries.empty()) fmt::print(stderr, "nothing is set there\n");
 }
 
+/// The brokers accept any name, and a partition stops when its dead letters cannot be written.
+void warn_of_dead_letter_topic(const Administration& cluster, const std::string& topic) {
+  const auto entries =
+      cluster.admin.describe_configs({ResourceType::topic, topic}, cluster.deadline());
+  const auto enables = [](const ConfigEntry& entry) {
+    return entry.name == "errors.deadletterqueue.group.enable" && entry.value == "true";
+  };
+  const bool is_missing =
+      !entries && entries.error().code == protocol::ErrorCode::unknown_topic_or_partition;
+  if (!is_missing && (!entries || std::ranges::any_of(*entries, enables))) return;
+  fmt::print(stderr,
+             "warning: {} {}. Rejected records wait, and can stop the group, until that topic has "
+             "errors.deadletterqueue.group.enable=true{}\n",
+             topic, is_missing ? "does not exist" : "takes no dead letters",
+             is_missing ? ", unless the brokers are set to create it" : "");
+}
+
 }  // namespace
 
 ExitCode config(const ConfigOptions& options) {
@@ -82,9 +99,14 @@ ExitCode config(const ConfigOptions& options) {
                 options.json);
           return ExitCode::ok;
         }
-        TRY(cluster.admin.change_configs(resource, TRY(parse_changes(options)),
-                                         cluster.deadline()));
+        const std::vector<ConfigChange> changes = TRY(parse_changes(options));
+        TRY(cluster.admin.change_configs(resource, changes, cluster.deadline()));
         fmt::print("changed {} {}\n", options.kind, options.name);
+        for (const ConfigChange& change : changes) {
+          if (change.name == "errors.deadletterqueue.topic.name" &&
+              !change.value.value_or("").empty())
+            warn_of_dead_letter_topic(cluster, *change.value);
+        }
         return ExitCode::ok;
       });
 }

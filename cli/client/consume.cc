@@ -41,20 +41,14 @@ Result<Position> parse_position(std::string_view text) {
 /// Prints at most `left` records. A negative value means no limit.
 ExitCode print_records(ClientSession& session, RecordSource& source, const RecordPrinter& printer,
                        std::int64_t left) {
-  const auto give_up = [&](const ClientError& error) {
-    if (error.code == protocol::ErrorCode::inconsistent_group_protocol ||
-        error.code == protocol::ErrorCode::group_id_not_found)
-      return session.fail(to_string(error) +
-                          "; `faultline group list` shows the group's type for --group-protocol");
-    return error.is_cancelled() ? ExitCode::ok : session.fail(error);
-  };
-  if (const ClientResult<> begun = source.begin(); !begun) return give_up(begun.error());
+  if (const ClientResult<> begun = source.begin(); !begun)
+    return give_up_consuming(session, begun.error());
 
   std::string told;
   while (left != 0 && !source.at_end()) {
     const ClientResult<Polled> polled =
         source.poll(left < 0 ? 500 : static_cast<std::size_t>(std::min<std::int64_t>(left, 500)));
-    if (!polled) return give_up(polled.error());
+    if (!polled) return give_up_consuming(session, polled.error());
 
     for (const ConsumerRecord& record : polled->records) printer.print(record);
     if (left > 0) left -= std::ssize(polled->records);

@@ -1,5 +1,7 @@
 #include "cli/client/consume_shared.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <cstdio>
 #include <utility>
@@ -103,6 +105,11 @@ class SharedSource {
       if (!known.contains(partition))
         missing[partition] = std::min(lookups.position(partition).value_or(0), end);
     }
+    if (missing.size() < ends.size())
+      fmt::print(stderr,
+                 "--from does not move the start offsets that {0} has; for that, use `faultline "
+                 "group reset-offsets {0}`\n",
+                 group_);
     if (missing.empty()) return {};
     ClientResult<> set = GroupAdmin(admin_).set_share_offsets(group_, missing, deadline());
     if (set || set.error().code != protocol::ErrorCode::non_empty_group) return set;
@@ -142,6 +149,14 @@ void report_retry(ClientSession& session, const ClientError& error, std::string&
   if (text != std::exchange(told, text)) static_cast<void>(session.fail(text + "; trying again"));
 }
 
+ExitCode give_up_consuming(ClientSession& session, const ClientError& error) {
+  if (error.code == protocol::ErrorCode::inconsistent_group_protocol ||
+      error.code == protocol::ErrorCode::group_id_not_found)
+    return session.fail(to_string(error) +
+                        "; `faultline group list` shows the group's type for --group-protocol");
+  return error.is_cancelled() ? ExitCode::ok : session.fail(error);
+}
+
 ExitCode consume_shared(ClientSession& session, Env& env, const ConsumeOptions& options,
                         Position from, const RecordPrinter& printer) {
   if (options.group.value_or("").empty()) return session.usage("--group: expected a name");
@@ -157,7 +172,7 @@ ExitCode consume_shared(ClientSession& session, Env& env, const ConsumeOptions& 
     const ClientResult<> joined = source.join(from);
     const ClientResult<ExitCode> printed = joined ? source.print_all(printer) : joined.error();
     if (printed) return *printed;
-    return printed.error().is_cancelled() ? ExitCode::ok : session.fail(printed.error());
+    return give_up_consuming(session, printed.error());
   });
   const ClientResult<> left = source.leave();
   return left ? code : session.fail(left.error());

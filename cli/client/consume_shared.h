@@ -16,4 +16,7 @@ ExitCode consume_shared(ClientSession& session, Env& env, const ConsumeOptions& 
 /// Prints the error that causes a retry, unless it is the same as the previous error.
 void report_retry(ClientSession& session, const client::ClientError& error, std::string& told);
 
+/// Reports an error that ends a consumer, unless it was interrupted.
+ExitCode give_up_consuming(ClientSession& session, const client::ClientError& error);
+
 }  // namespace faultline::cli

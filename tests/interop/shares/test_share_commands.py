@@ -97,3 +97,21 @@ def test_releasing_costs_each_record_one_attempt(ask):
 def test_a_start_beyond_the_end_skips_no_future_record(ask):
     assert ask(f"{CONSUME} six --from 1000 -e") == ""
     assert ask("group describe six --json")["offsets"][0]["start"] == 4
+
+
+def test_mistakes_that_would_look_like_an_empty_queue_are_named(ask, address):
+    def errors(line, status=0):
+        return program.faultline(*line.split(), "-b", address, status=status).stderr
+
+    name = "config set group seven errors.deadletterqueue.topic.name=dlq.seven"
+    assert "dlq.seven does not exist" in errors(name)
+    ask("topic create dlq.seven")
+    assert "takes no dead letters" in errors(name)
+    ask("config set topic dlq.seven errors.deadletterqueue.group.enable=true")
+    assert errors(name) == ""
+
+    assert errors(f"{CONSUME} seven --from 4 -e") == ""
+    assert "group reset-offsets seven" in errors(f"{CONSUME} seven --from earliest -e")
+
+    ask("group reset-offsets eight --topic jobs --to-latest --execute")
+    assert "--group-protocol" in errors(f"{CONSUME} eight -c 1", FAILED)
