@@ -16,7 +16,6 @@ constexpr Duration http_input_timeout = 30s;
 constexpr Duration start_time_max = 60s;
 constexpr int starting_attempts = 12;
 constexpr Duration connect_interval = 100ms;
-constexpr Duration outage_tick = 100ms;  // The run notes an outage this often.
 constexpr Duration pause_after_failure_max = 60s;
 constexpr Duration first_retry_pause = 1s;
 constexpr std::size_t input_bytes_shown = 200;

@@ -108,6 +108,8 @@ struct Standstill {
   std::optional<Time> ended{};
 };
 
+inline constexpr Duration outage_tick = 100ms;  // The run notes an outage this often.
+
 /// A period in which a server was down or out of reach.
 struct Outage {
   Time from{};

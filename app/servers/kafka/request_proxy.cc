@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <deque>
 
 #include "app/model/applications.h"
 #include "app/servers/kafka/kafka_3.h"
@@ -116,6 +117,13 @@ bool has_first_batch(const Exchange& exchange, const WireLog& wire) {
   });
 }
 
+/// Returns how long the request allows a broker to wait for records.
+Duration longest_wait(ApiKey api, const WireLog::Message& request) {
+  if (api == ApiKey::fetch) return message_as<protocol::FetchRequest>(request).max_wait_ms * 1ms;
+  if (api != ApiKey::share_fetch) return {};
+  return message_as<protocol::ShareFetchRequest>(request).max_wait_ms * 1ms;
+}
+
 /// A refused request must not reach the broker. The proxy sends this substitute instead, so that
 /// the responses keep their order.
 Slice stand_in_for(const protocol::RequestHeader& header) {
@@ -166,13 +174,13 @@ class RequestProxy::Connection final : public InterceptedStream {
   // Only the side that ends the connection first is the cause of its end.
   void note_program_close() {
     if (!std::exchange(has_ended_, true) && seen_.run().ended == Time{})
-      wire_.shares.close_connection(number_, now());
+      wire_.shares.close_connection(number_, now(), !due_.empty() && due_.front() < now());
   }
 
   const FaultSpec* take_fault(const std::string& row,
                               const std::function<bool(const FaultSpec&)>& fits) {
     const FaultSpec* fault = interceptor().take_fault(row, fits);
-    if (fault != nullptr) wire_.shares.note_fault(number_, now());
+    if (fault != nullptr && gives_error(fault->kind)) wire_.shares.note_error(number_, now());
     return fault;
   }
 
@@ -207,6 +215,7 @@ class RequestProxy::Connection final : public InterceptedStream {
       TRY(read_exactly(inner(), MutableBytes(frame).subspan(frame_length_bytes), no_deadline));
       if (in_flight_ > 0) --in_flight_;
       incoming_ = TRY(pass_response(Slice::copy_of(Bytes(frame))));
+      if (!due_.empty()) due_.pop_front();
       set_awaits_response(in_flight_ > 0);
     }
 
@@ -304,6 +313,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     std::optional<Asked> asked = read_request(frame);
     if (!asked || asked->own.acks != 0) {
       ++in_flight_;
+      due_.push_back(now() + (asked ? longest_wait(asked->own.api, asked->request) : Duration{}));
       set_awaits_response(true);
     }
     if (!asked) return pass_other_request(frame);
@@ -536,6 +546,7 @@ class RequestProxy::Connection final : public InterceptedStream {
   std::map<std::int32_t, RequestContext> others_;  // Likewise, those without probes of their own.
   std::optional<protocol::RequestHeader> asked_for_versions_;
   std::size_t in_flight_ = 0;  // The requests of any kind to which the broker has not responded.
+  std::deque<Time> due_;  // For each response that the program awaits, the end of longest_wait().
   bool has_ended_ = false;
 };
 

@@ -66,12 +66,12 @@ void ShareLog::add_delivery(const Exchange& fetch) {
   }
 }
 
-void ShareLog::note_fault(std::size_t connection, Time now) {
-  if (!sessions_.empty()) faults_[connection].insert(now);
+void ShareLog::note_error(std::size_t connection, Time now) {
+  if (!sessions_.empty()) injected_errors_[connection].insert(now);
 }
 
-void ShareLog::close_connection(std::size_t connection, Time now) {
-  if (!sessions_.empty()) closed_connections_.try_emplace(connection, now);
+void ShareLog::close_connection(std::size_t connection, Time now, bool is_overdue) {
+  if (!sessions_.empty()) closed_connections_.try_emplace(connection, Close{now, is_overdue});
 }
 
 // --- the leaders ---

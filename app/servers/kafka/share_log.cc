@@ -22,12 +22,13 @@ bool has_any_between(const std::set<Time>& times, Time from, Time to) {
   return times.lower_bound(from) != times.upper_bound(to);
 }
 
-/// Returns whether a fault has held up the process or the brokers between these times. With
+/// Returns whether a fault holds up the process or the brokers at that time. With
 /// `counts_all_servers`, any other server counts too.
-bool was_hindered(const ProgramStart& process, Time from, Time to, bool counts_all_servers,
-                  ShareLog::Seen seen) {
+bool is_hindered(const ProgramStart& process, Time at, bool counts_all_servers,
+                 ShareLog::Seen seen) {
   const auto counts = [&](const Outage& outage) {
-    return outage.from < to && from < outage.to && (counts_all_servers || outage.server == "");
+    return outage.from < at && at <= outage.to + outage_tick &&
+           (counts_all_servers || outage.server == "");
   };
   if (std::ranges::any_of(seen.run().outages, counts)) return true;
 
@@ -36,7 +37,7 @@ bool was_hindered(const ProgramStart& process, Time from, Time to, bool counts_a
     const bool is_instance =
         node && std::ranges::count(seen.processes().starts, *node, &ProgramStart::node) > 0;
     const bool matters = is_instance ? node == process.node : counts_all_servers || node == "";
-    return matters && has_any_between(ticks, from, to);
+    return matters && has_any_between(ticks, at - outage_tick, at);
   });
 }
 
@@ -184,29 +185,32 @@ bool ShareLog::was_ended_by_fault(const Hold& hold, Seen seen) const {
     return ack->is_final() || was_stopped_until(process, request->sent);
   }
 
-  if (end.cause == HoldEnd::Cause::session) {
-    if (const std::optional<Time> closed = session_closed_at(hold))
-      return was_stopped_until(process, *closed);
-    const auto closed = closed_connections_.find(end.connection);
-    if (closed == closed_connections_.end() || closed->second > end.at) return true;
+  const bool has_expired = end.cause == HoldEnd::Cause::expired;
+  const auto closed = closed_connections_.find(end.connection);
+  if (!has_expired) {
+    if (const std::optional<Time> left = session_closed_at(hold))
+      return was_stopped_until(process, *left);
+    if (closed == closed_connections_.end() || closed->second.at > end.at) return true;
   }
-  if (process.ended.value_or(no_deadline) <= end.at) return was_stopped_until(process, end.at);
+  if (was_stopped_until(process, end.at)) return true;
+  if (process.ended.value_or(no_deadline) <= end.at) return false;
 
-  // The lock has run out, or the program has closed the connection. A client library does the
-  // latter when a broker does not respond, whereas any server can hold up the work on a record.
+  // After an error, a client may drop the records of its session, or its connection.
+  const auto errors = injected_errors_.find(end.connection);
+  if (errors != injected_errors_.end() && has_any_between(errors->second, hold.began, end.at))
+    return true;
+  // A client library also closes its connection when a broker does not respond.
+  if (!has_expired)
+    return closed->second.is_overdue && is_hindered(process, closed->second.at, false, seen);
+
+  // A fault that is over by the deadline has left the program time to acknowledge or to renew.
   const auto has_failed = [&](const SentAck& sent) {
     return sent.request->sent <= end.at && sent.ack->effect != ShareAck::Effect::applied &&
            sent.ack->error != protocol::ErrorCode::invalid_record_state &&
            sent.ack->error != protocol::ErrorCode::invalid_request;
   };
-  const auto was_hit = [&](std::size_t connection) {
-    const auto faults = faults_.find(connection);
-    return faults != faults_.end() && has_any_between(faults->second, hold.began, end.at);
-  };
-  const bool has_expired = end.cause == HoldEnd::Cause::expired;
-  if (has_expired && (hold.fetch == nullptr || !hold.fetch->responded)) return true;
-  return was_stopped_until(process, end.at) || std::ranges::any_of(hold.renewals, has_failed) ||
-         was_hit(end.connection) || was_hindered(process, hold.began, end.at, has_expired, seen);
+  return hold.fetch == nullptr || hold.fetch->responded.value_or(no_deadline) > end.at ||
+         std::ranges::any_of(hold.renewals, has_failed) || is_hindered(process, end.at, true, seen);
 }
 
 ShareLog::Fate ShareLog::fate_of(const FedRecord& record, Seen seen) const {

@@ -73,10 +73,11 @@ class ShareLog {
   void add_request(const Exchange& request);
   /// Takes a response with records, which the program may still fail to receive.
   void add_delivery(const Exchange& fetch);
-  /// Call this when a fault begins to refuse, change or delay a message of a connection.
-  void note_fault(std::size_t connection, Time now);
-  /// Call this if the program's side is the first to end a connection.
-  void close_connection(std::size_t connection, Time now);
+  /// Call this when a fault gives an error to a request of the connection.
+  void note_error(std::size_t connection, Time now);
+  /// Call this if the program's side is the first to end a connection. `is_overdue` says that a
+  /// request has no response, although the time that it allows the broker to wait is over.
+  void close_connection(std::size_t connection, Time now, bool is_overdue);
   /// Takes a decision of a leader, and its window after that decision.
   void observe(const Leader& leader, const share::Decision& decision, const share::Window& window,
                const share::Rules& rules, Time now);
@@ -134,6 +135,10 @@ class ShareLog {
     std::size_t connection;
     std::set<Time> closed{};  // When the member has sent the requests that closed its sessions.
   };
+  struct Close {
+    Time at;
+    bool is_overdue;
+  };
   struct Led {
     std::map<std::int64_t, std::size_t> locked;  // For each offset, the index of its hold.
     std::map<std::uint64_t, std::int64_t> unstored_starts;  // By the window's version.
@@ -161,8 +166,8 @@ class ShareLog {
   /// For each group and partition, when each start offset was first stored.
   std::map<std::pair<std::string, std::string>, std::map<std::int64_t, Time>> start_offsets_;
   std::map<std::pair<std::string, std::int32_t>, Session> sessions_;  // By member and broker.
-  std::map<std::size_t, Time> closed_connections_;
-  std::map<std::size_t, std::set<Time>> faults_;  // By connection.
+  std::map<std::size_t, Close> closed_connections_;
+  std::map<std::size_t, std::set<Time>> injected_errors_;  // By connection.
 };
 
 }  // namespace faultline::harness

@@ -19,8 +19,10 @@ enum class AttemptEnd : std::uint8_t {
   exit,
   close,
   disconnect,
+  disconnect_while_served,
   expiry,
   expiry_beside_a_pause,
+  expiry_after_faults,
   refused_renewal,
   kill,
   sigterm,
@@ -100,8 +102,8 @@ struct SharedRun {
     if (window->release(member, rules)) decided({ShareDecision::released, member.text()});
     ++connection;
   }
-  void disconnect() {
-    log.close_connection(connection, now += 10ms);
+  void disconnect(bool is_overdue = false) {
+    log.close_connection(connection, now += 10ms, is_overdue);
     end_session();
   }
   void end_process(bool exits) {
@@ -120,8 +122,9 @@ struct SharedRun {
     using enum AttemptEnd;
     now += 2s;
     deliver(end != lost_response && end != unseen);
-    const auto add_outage = [&](const char* server) {
-      trace.outages.push_back({now, now + 1s, server});
+    const Time deadline = now + rules.lock_duration;
+    const auto add_outage = [&](const char* server, Duration length = 1s) {
+      trace.outages.push_back({now, now + length, server});
     };
 
     switch (end) {
@@ -134,23 +137,28 @@ struct SharedRun {
         add_outage("database");
         trace.slowed["database"].insert(now + 1ms);
         trace.slowed[std::nullopt].insert(now + 1ms);
-        return this->disconnect();
+        return this->disconnect(true);
+      case disconnect_while_served: add_outage(""); return this->disconnect();
       case kill: return end_process(false);
       case sigterm:
         trace.starts.back().terminated = now;
         acknowledge(AckType::release);
         return end_process(true);
       case lost_response: return end_session();
-      case timeout: add_outage(""); return this->disconnect();
+      case timeout: add_outage(""); return this->disconnect(true);
 
-      case expiry_beside_a_pause: trace.slowed["other"].insert(now + 1s); break;
+      case expiry_beside_a_pause: trace.slowed["other"].insert(deadline); break;
+      case expiry_after_faults:
+        add_outage("database");
+        trace.slowed[""].insert(now + 1s);
+        break;
       case refused_renewal:
         acknowledge(AckType::renew, ShareAck::Effect::refused).error =
             protocol::ErrorCode::invalid_record_state;
         break;
-      case outage: add_outage("database"); break;
-      case pause: trace.slowed["own"].insert(now + 1s); break;
-      case injected_error: log.note_fault(connection, now); break;
+      case outage: add_outage("database", 31s); break;
+      case pause: trace.slowed["own"].insert(deadline); break;
+      case injected_error: log.note_error(connection, now); break;
       case refused_accept: acknowledge(AckType::accept, ShareAck::Effect::refused); break;
       case lost_renewal: acknowledge(AckType::renew, ShareAck::Effect::refused); break;
       default: break;
