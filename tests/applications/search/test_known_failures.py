@@ -13,14 +13,15 @@ from applications.mistakes import app
 from applications.test_systems import CHECK, READS, SERVICES
 from support.program import FAULTLINE
 
-# It repeats a send whose response was lost, and ignores one that has timed out.
+# It repeats a send whose response was lost, and ignores one that has timed out. Its records
+# leave in one request. One that an outage kept in the client would be lost without a known cause.
 SENDER = """
 import confluent_kafka
-settings = {"bootstrap.servers": "localhost:9092", "message.timeout.ms": 5000}
+settings = {"bootstrap.servers": "localhost:9092", "linger.ms": 500, "message.timeout.ms": 5000}
 producer = confluent_kafka.Producer(settings)
 for number in range(3):
-    producer.produce("out", f"item-{number}")
-    producer.flush()
+    producer.produce("out", f"item-{number}", partition=0)
+producer.flush()
 """
 SENDING = f"""
 command = ["{PYTHON}", "send.py"]
