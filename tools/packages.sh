@@ -24,9 +24,9 @@ BUILD_PACKAGES+=(clang-19 g++ cmake ninja-build pkg-config ccache mold python3)
 mapfile -t APP_PACKAGES < <(library_packages 'app.*')
 mapfile -t UNIT_PACKAGES < <(library_packages tests)
 # `./dev test` needs no database and no browser.
-TEST_PACKAGES=("${UNIT_PACKAGES[@]}" kcat openssl iproute2 python3 python3-pytest
+TEST_PACKAGES=("${UNIT_PACKAGES[@]}" git kcat openssl iproute2 python3 python3-pytest
   python3-confluent-kafka python3-kafka python3-kazoo)
-CI_PACKAGES=(ca-certificates chromium git graphviz libgtest-dev make mariadb-server nats-server
+CI_PACKAGES=(ca-certificates chromium graphviz libgtest-dev make mariadb-server nats-server
   parallel postgresql prometheus rabbitmq-server redis-server strace python3-venv python3-grpcio
   python3-pika python3-psycopg2 python3-pymysql python3-redis)
 NIGHTLY_PACKAGES=(default-jdk-headless etcd-server libpython3.13-testsuite maven munge nodejs npm

@@ -4,6 +4,8 @@ import subprocess
 import sys
 import tomllib
 
+import pytest
+
 from support.program import ROOT, build_description
 
 sys.path.append(str(ROOT / "tests/mutation"))
@@ -60,6 +62,8 @@ def test_one_run_tells_which_mutants_would_change_it(folder):
     }
 
 
+@pytest.mark.needs("git")
+@pytest.mark.skipif(not (ROOT / ".git").exists(), reason="git lists the sources of a clone")
 def test_the_servers_can_be_mutated_and_still_have_the_nightly_sample():
     numbers = instrumented.all_mutants()
     for path, text in instrumented.mutated_sources(numbers).items():
