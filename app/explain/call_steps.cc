@@ -57,6 +57,7 @@ class CallSteps {
     const Traits traits = Traits{Trait::call}
                               .add(Trait::one_way, call.is_one_way)
                               .add(Trait::publish, call.kind == &request_kinds::publish)
+                              .add(Trait::buffered, call.server_kind->buffers_writes)
                               .add(Trait::deduplicated, call.server_kind->protocol == "http");
     steps_.push_back({action, call.sent, call.start, text + suffix,
                       action == Action::marked ? "sent " + quoted_bytes(call.text)

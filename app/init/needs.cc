@@ -9,6 +9,7 @@
 #include "app/model/cluster.h"
 #include "app/project/compose_jobs.h"
 #include "app/project/compose_network.h"
+#include "app/project/draft_clusters.h"
 #include "app/project/repository.h"
 #include "harness/campaign/masked_output.h"
 #include "harness/programs/presets.h"
@@ -62,6 +63,12 @@ Draft NeedSupplier::for_watching(Draft draft) const {
 
 bool NeedSupplier::supply(const Observation& seen, bool has_input) {
   used_servers_.insert(seen.used_servers.begin(), seen.used_servers.end());
+  // Only the brokers get input, so they belong to the Kafka cluster from which the program reads.
+  for (const std::string& server : seen.read_servers) {
+    if (seen.inputs.empty() && tried_.insert("reads " + server).second &&
+        give_brokers_to(server, draft_))
+      return true;
+  }
   bool has_changed = supply_in_server(seen.server_error);
   for (const std::string& step : seen.missing_steps) has_changed = supply_step(step) || has_changed;
   if (seen.skips_partitions && draft_.texts.try_emplace("partitions", DraftLine{"1"}).second) {

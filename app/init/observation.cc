@@ -32,6 +32,8 @@ InputsByOutput add_calls(const AppTrace& trace, Observation& seen) {
   for (const ServerCall& call : trace.calls) {
     if (call.kind == nullptr) continue;
     seen.used_servers.insert(server_on_node(call.server));
+    if (call.kind->purpose == Purpose::lookup)
+      seen.read_servers.insert(server_on_node(call.server));
     if (is_sql(*call.kind) || call.kind->family == RequestKind::Family::document)
       seen.used_databases.insert(server_on_node(call.server));
     // What the program writes before its input, as a migration does, is no output.
@@ -212,8 +214,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Observation, read_back, last_read_back, used_
                                    id_counts, examples, inputs, outputs, other_outputs,
                                    missing_topics, missing_steps, script_keys, origins, readers,
                                    libraries, opened_files, missing_addresses, used_servers,
-                                   default_responses, server_error, responses, reactions,
-                                   prints_ids, keeps_one_input, skips_partitions, states,
+                                   read_servers, default_responses, server_error, responses,
+                                   reactions, prints_ids, keeps_one_input, skips_partitions, states,
                                    record_counts, stored_outputs, overwritten_outputs, has_checked,
                                    is_out_of_time, crash, last_words)
 

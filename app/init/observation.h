@@ -45,6 +45,7 @@ struct Observation : ChannelUse {
   std::set<std::string> opened_files;       // See CodeLeads.
   std::set<std::string> missing_addresses;  // HOST, if the name is unknown, or HOST:PORT.
   std::set<std::string> used_servers;       // They have got a request that Faultline could read.
+  std::set<std::string> read_servers;       // They have got a lookup.
   std::set<std::string> default_responses;  // See Interference.
   std::string server_error;
   std::set<std::string> used_databases;  // They have got SQL, or a command for documents.

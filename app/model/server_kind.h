@@ -79,6 +79,7 @@ struct ServerKind {
   std::unique_ptr<ErrorInjector> (*make_injector)(DueErrors& due) = nullptr;
   bool requires_each_error = false;  // See plan/server_errors.h.
   bool is_over_http = false;
+  bool buffers_writes = false;  // Its client libraries send a write after its call has returned.
 
   const QueueRules* queues = nullptr;
   /// A channel of one word is a queue, and any other is a statement. If `queues` is set without

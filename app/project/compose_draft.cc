@@ -94,7 +94,6 @@ class ComposeDrafter {
                     : "Put its work into `setup`."));
     } else if (image.role == Image::Role::cluster) {
       servers_.add_broker(service, image);
-      brokers_.push_back(service.name);
     } else if (image.role == Image::Role::server) {
       servers_.add_server(service, image);
       note_ignored_keys(service);
@@ -240,12 +239,6 @@ class ComposeDrafter {
           " No service is taken to be the program, so it has no variables from there (--service "
           "names one).";
     }
-    if (!brokers_.empty())
-      origin += fmt::format(" Faultline's brokers replace {}.", fmt::join(brokers_, ", "));
-    if (brokers_.size() > 1)
-      origin +=
-          " The test has one cluster for all of them, with our own settings. If they are separate "
-          "clusters, their topics and groups of the same name become one.";
     notes.insert(notes.begin(), origin);
 
     std::vector<std::string> keys;
@@ -254,7 +247,7 @@ class ComposeDrafter {
     if (!keys.empty())
       notes.push_back(fmt::format("Keys that the test ignores: {}.", fmt::join(keys, ", ")));
 
-    if (!brokers_.empty() && draft_.command.empty()) draft_.add("with", {"kafka"});
+    if (!draft_.clusters.empty() && draft_.command.empty()) draft_.add("with", {"kafka"});
     if (!draft_.services.empty() && !draft_.command.empty())
       notes.emplace_back(
           "The other built services are in the file, commented out. To test all of them together, "
@@ -286,7 +279,6 @@ class ComposeDrafter {
   std::vector<const ComposeService*> built_;  // One for each service of the draft.
   // The services, for the notes.
   std::map<std::string, std::vector<std::string>> ignored_;  // By the key that they have.
-  std::vector<std::string> brokers_;
   std::vector<std::string> unknown_;
   std::vector<std::string> monitoring_;
   std::vector<std::string> inactive_;

@@ -57,6 +57,56 @@ std::string cluster_setting_in(const std::string& configuration) {
   return found;
 }
 
+/// Returns the service behind HOST:PORT in the settings of `own`, or else that address.
+std::string service_at(const std::string& host, const std::string& port, const ComposeService& own,
+                       const ComposeProject& project) {
+  const bool is_local = host == "localhost" || host == "127.0.0.1";
+  if (is_local && !own.has_host_network) return own.name;
+  for (const ComposeService& service : project.services) {
+    if (service.hosts.contains(host)) return service.name;
+  }
+  return host + ":" + port;
+}
+
+/// Returns the members of a list such as "1@a:9093,2@b:9093".
+std::set<std::string> services_in(re2::StringPiece list, const ComposeService& own,
+                                  const ComposeProject& project) {
+  static const RE2 address(R"((?:^|[,@ ]|://)([\w.-]+)(?::(\d+)|(?:,|$)))", RE2::Latin1);
+  std::set<std::string> services;
+  for (std::string host, port; RE2::FindAndConsume(&list, address, &host, &port);)
+    services.insert(service_at(host, port, own, project));
+  return services;
+}
+
+/// Two brokers are in one cluster if these sets have a common member.
+std::set<std::string> cluster_signs_of(const ComposeService& broker, const ComposeProject& project,
+                                       const ReadFile& read) {
+  static const RE2 setting(
+      R"((?i)(zookeeper[._]connect|quorum[._]voters|quorum[._]bootstrap[._]servers|--seeds))"
+      R"([ =]+["']?((?:[\w.@:-]|, ?)+)(/[\w./-]*)?)",
+      RE2::Latin1);
+  const std::string configuration = server_configuration(broker, {}, read);
+  std::set<std::string> signs{broker.name};
+  re2::StringPiece rest(configuration);
+  for (std::string name, list, path; RE2::FindAndConsume(&rest, setting, &name, &list, &path);) {
+    while (path.ends_with('/')) path.pop_back();
+    for (const std::string& service : services_in(list, broker, project))
+      signs.insert(service + path);
+  }
+
+  // A client's bootstrap servers show a cluster whose own settings we cannot read.
+  static const RE2 bootstrap_list(R"(([\w.-]+:\d+(?:,(?:\w+://)?[\w.-]+:\d+)+))", RE2::Latin1);
+  for (const ComposeService& client : project.services) {
+    const std::string text = settings_text_of(client);
+    rest = text;
+    for (std::string list; RE2::FindAndConsume(&rest, bootstrap_list, &list);) {
+      std::set<std::string> listed = services_in(list, client, project);
+      if (listed.contains(broker.name)) signs.merge(listed);
+    }
+  }
+  return signs;
+}
+
 }  // namespace
 
 bool is_docker_host(const std::string& name) { return RE2::FullMatch(name, docker_host_names); }
@@ -99,6 +149,32 @@ std::vector<std::size_t> cluster_leaders(std::span<const ComposeService* const> 
     }
   }
   return leaders;
+}
+
+std::vector<std::size_t> kafka_clusters(std::span<const ComposeService* const> brokers,
+                                        const ComposeProject& project, const ReadFile& read) {
+  std::vector<std::size_t> firsts(brokers.size());
+  std::iota(firsts.begin(), firsts.end(), std::size_t{0});
+  std::map<std::string, std::size_t> holders;  // The first broker with each sign.
+  for (std::size_t own = 0; own < brokers.size(); ++own) {
+    for (const std::string& sign : cluster_signs_of(*brokers[own], project, read)) {
+      const std::size_t other = firsts[holders.try_emplace(sign, own).first->second];
+      const std::size_t from = std::max(firsts[own], other);
+      const std::size_t to = std::min(firsts[own], other);
+      std::ranges::replace(firsts, from, to);
+    }
+  }
+
+  std::map<std::size_t, std::size_t> numbers;
+  for (std::size_t& one : firsts) one = numbers.try_emplace(one, numbers.size()).first->second;
+  return firsts;
+}
+
+bool has_address_of(const ComposeService& client, const ComposeService& server) {
+  return std::ranges::any_of(server.hosts, [&](const std::string& host) {
+    const RE2 address(R"([^\w.-])" + RE2::QuoteMeta(host) + R"(:\d)", RE2::Latin1);
+    return RE2::PartialMatch(settings_text_of(client), address);
+  });
 }
 
 }  // namespace faultline::harness

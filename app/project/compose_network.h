@@ -22,4 +22,13 @@ std::string settings_text_of(const ComposeService& service);
 std::vector<std::size_t> cluster_leaders(std::span<const ComposeService* const> servers,
                                          const ReadFile& read);
 
+/// Returns for each Kafka broker the number of its cluster, counted from 0 in their order. Brokers
+/// are one cluster if they share a controller, a seed or a ZooKeeper path, or if any service lists
+/// them together.
+std::vector<std::size_t> kafka_clusters(std::span<const ComposeService* const> brokers,
+                                        const ComposeProject& project, const ReadFile& read);
+
+/// Returns whether the command or a variable of `client` has HOST:PORT for a host of `server`.
+bool has_address_of(const ComposeService& client, const ComposeService& server);
+
 }  // namespace faultline::harness

@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "app/model/cluster.h"
+#include "app/project/draft_clusters.h"
 #include "app/project/repository.h"
 #include "base/text.h"
 #include "harness/programs/presets.h"
@@ -28,6 +29,12 @@ std::string part_of_url(const std::string& text) {
   std::string plain = text;
   RE2::GlobalReplace(&plain, R"(\$\$)", "$");
   return percent_encoded(plain);
+}
+
+std::string server_name_of(const ComposeService& service) {
+  std::string name = in_lower_case(service.name);
+  RE2::GlobalReplace(&name, "[^a-z0-9]", "-");
+  return name;
 }
 
 /// Returns the port in the container, which may not be the usual one.
@@ -91,10 +98,9 @@ void ServerDrafter::add_broker(const ComposeService& service, const Image& image
       if (parsed && service.hosts.contains(parsed->host)) addresses.insert(*parsed);
     }
   }
-  const std::vector<Endpoint> usual = cluster().usual_addresses();
+  Broker& broker = brokers_.emplace_back(Broker{&service});
   for (const Endpoint& address : addresses) {
-    if (std::ranges::count(usual, address) == 0 && !is_of_other_service(address.port))
-      draft_.add("broker_addresses", {to_string(address)});
+    if (!is_of_other_service(address.port)) broker.addresses.push_back(to_string(address));
   }
 
   if (image.major && *image.major < 4)
@@ -131,6 +137,45 @@ void ServerDrafter::add_server(const ComposeService& service, const Image& image
   servers_.push_back({&service, image});
 }
 
+void ServerDrafter::add_clusters() {
+  std::vector<const ComposeService*> services;
+  for (const Broker& broker : brokers_) services.push_back(broker.service);
+  const std::vector<std::size_t> clusters = kafka_clusters(services, project_, read_if_there);
+  const std::vector<Endpoint> usual = cluster().usual_addresses();
+
+  std::set<std::string> taken;  // The listeners of two containers may both advertise localhost.
+  for (std::size_t index = 0; index < brokers_.size(); ++index) {
+    Broker& broker = brokers_[index];
+    broker.cluster = clusters[index];
+    if (broker.cluster == draft_.clusters.size()) {
+      const std::string name = server_name_of(*broker.service);
+      const bool is_of_brokers = std::ranges::count(usual, name, &Endpoint::host) > 0;
+      draft_.clusters.push_back({is_of_brokers ? name + "-cluster" : name});
+    }
+    DraftCluster& own = draft_.clusters.at(broker.cluster);
+    own.services.push_back(broker.service->name);
+    for (const std::string& address : broker.addresses) {
+      if (taken.insert(address).second) own.addresses.push_back(address);
+    }
+  }
+  write_clusters(draft_);
+}
+
+/// A registry keeps its schemas in Kafka, so all registries of one cluster are one server.
+std::vector<std::size_t> ServerDrafter::registry_leaders(
+    std::span<const ComposeService* const> registries) const {
+  std::map<std::size_t, std::size_t> first_of_cluster;
+  std::vector<std::size_t> leaders;
+  for (const ComposeService* registry : registries) {
+    const auto used = std::ranges::find_if(brokers_, [&](const Broker& broker) {
+      return broker.service == registry || has_address_of(*registry, *broker.service);
+    });
+    const std::size_t own = used == brokers_.end() ? 0 : used->cluster;
+    leaders.push_back(first_of_cluster.try_emplace(own, leaders.size()).first->second);
+  }
+  return leaders;
+}
+
 void ServerDrafter::name_servers(const std::string& scheme) {
   std::vector<Server*> all;
   std::vector<const ComposeService*> services;
@@ -138,15 +183,13 @@ void ServerDrafter::name_servers(const std::string& scheme) {
     if (server.image.scheme != scheme) continue;
     all.push_back(&server);
     services.push_back(server.service);
-    server.name = in_lower_case(server.service->name);
-    RE2::GlobalReplace(&server.name, "[^a-z0-9]", "-");
+    server.name = server_name_of(*server.service);
   }
   ENSURE(!all.empty());
   if (scheme == "http") return;
 
-  // Registries keep their schemas in the brokers, of which a test has one cluster.
   const std::vector<std::size_t> leaders = scheme == "schema-registry"
-                                               ? std::vector<std::size_t>(all.size())
+                                               ? registry_leaders(services)
                                                : cluster_leaders(services, read_if_there);
   // One server has the name of its kind. That is also a host name, so a service with it keeps it.
   const auto namesake = std::ranges::find(all, scheme, &Server::name);
@@ -308,6 +351,7 @@ std::string ServerDrafter::database_of(const ComposeService& job) const {
 }
 
 void ServerDrafter::finish() {
+  add_clusters();
   for (const Server& server : servers_) {
     if (server.name.empty()) name_servers(server.image.scheme);
   }

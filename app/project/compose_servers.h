@@ -34,6 +34,15 @@ class ServerDrafter {
     bool has_siblings = false;  // The file has other servers of its kind.
   };
 
+  struct Broker {
+    const ComposeService* service;
+    std::vector<std::string> addresses{};
+    std::size_t cluster = 0;  // In Draft::clusters.
+  };
+
+  void add_clusters();
+  std::vector<std::size_t> registry_leaders(
+      std::span<const ComposeService* const> registries) const;
   void name_servers(const std::string& scheme);
   void write_server(const Server& server);
   std::set<std::string> further_addresses(const Server& server, int port) const;
@@ -48,6 +57,7 @@ class ServerDrafter {
   VariableDrafter& variables_;
   Draft& draft_;
 
+  std::vector<Broker> brokers_;
   std::vector<Server> servers_;
   std::set<std::string> buckets_;
 };

@@ -27,6 +27,13 @@ struct DraftService {
   std::vector<std::string> addresses{};
 };
 
+/// The brokers of a Compose file that form one Kafka cluster.
+struct DraftCluster {
+  std::string name;
+  std::vector<std::string> services{};
+  std::vector<std::string> addresses{};  // Each is HOST:PORT.
+};
+
 struct Draft {
   std::string name;
   std::vector<std::string> command;  // Empty if the test has only services.
@@ -39,6 +46,7 @@ struct Draft {
   DraftVariables checks{};
   int count = 1;          // The instances of `command`.
   bool has_table = true;  // Otherwise its keys are at the top of the file, and not in [test.NAME].
+  std::vector<DraftCluster> clusters{};  // The first one gets the brokers. See draft_clusters.h.
 
   /// Returns whether the value is new in that list, where an inactive one counts too.
   bool add(const std::string& key, DraftLine line);

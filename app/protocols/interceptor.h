@@ -47,6 +47,8 @@ struct Interception {
   /// When a program last sent each server a request that may change data, and when one last did.
   std::map<std::string, Time> last_requests{};
   std::map<std::string, Time> last_writes{};
+  /// For each server. See WireProtocol::learned.
+  std::map<std::string, std::map<std::string, std::string>> learned{};
   /// Each `lasting_error` fault with its end. They hit all instances, also across their restarts.
   std::vector<std::pair<const FaultSpec*, Time>> lasting_errors{};
   std::map<std::string, std::size_t> held_inputs{};   // By the fault's id. See one_record_form.

@@ -28,6 +28,7 @@ class ServerConnection final : public InterceptedStream {
         protocol_(server.kind.make_wire(/*has_queues=*/watcher_ != nullptr)),
         link_(interceptor, server, this->inner()) {
     if (seen_.wire().traffic.is_counted) protocol_->traffic = &traffic_;
+    protocol_->learned = &interceptor.shared.learned[server.node.name()];
   }
 
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time) override {

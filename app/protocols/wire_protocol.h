@@ -6,6 +6,7 @@
 #pragma once
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -118,6 +119,11 @@ class WireProtocol {
   virtual bool counts_requests() const { return false; }
   /// If this is set, the reader tells it of each subscription and each message that arrives.
   TrafficCounter* traffic = nullptr;
+  /// What one connection learns for the others to the same server, such as the name for an id.
+  std::map<std::string, std::string>* learned = &learned_alone_;
+
+ private:
+  std::map<std::string, std::string> learned_alone_;
 };
 
 /// This suits ServerKind::make_wire.

@@ -38,6 +38,7 @@ faultline_component(app_servers
   SUBFOLDERS . ${folders}
   COLD */server.cc */client*.cc */fixes.cc kafka/cluster.cc kafka/steps.cc kafka/words.cc
     kafka/aggregate.cc kafka/library_errors.cc kafka/broker_faults.cc kafka/share_admin.cc
+    kafka/further_cluster.cc
   WARM
   ALONE registry.cc */client.cc
   DEPS app_queues app_plan ${deps}

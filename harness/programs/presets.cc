@@ -15,9 +15,11 @@ constinit std::span<const ScenarioFile> preset_files;
 
 struct ProgramsFile {
   std::vector<Program> programs;
-  // Only a preset has these: its other names, and the schemes of its URLs with TLS.
+  // Only a preset has these: its other names, the schemes of its URLs with TLS, and the error if
+  // it has to be named by NAME=URL, and is not.
   std::vector<std::string> aliases;
   std::vector<std::string> tls_schemes;
+  std::string without_name;
 };
 
 Result<ProgramsFile> read_programs_file(std::string_view text, std::string_view file,
@@ -31,6 +33,7 @@ Result<ProgramsFile> read_programs_file(std::string_view text, std::string_view 
   fields.add("program", read.programs, required);
   if (is_preset) fields.add("aliases", read.aliases);
   if (is_preset) fields.add("tls_schemes", read.tls_schemes);
+  if (is_preset) fields.add("without_name", read.without_name);
 
   Problems problems;
   fields.read({problems, parsed.root, ""});
@@ -39,7 +42,7 @@ Result<ProgramsFile> read_programs_file(std::string_view text, std::string_view 
   return read;
 }
 
-Result<Program> preset_named(std::string_view name) {
+Result<Program> preset_named(std::string_view name, bool has_own_name) {
   if (preset_files.empty())
     return Error(Errc::invalid_argument,
                  "the built-in servers are a part of `app`. " + std::string(how_to_get_app));
@@ -47,8 +50,10 @@ Result<Program> preset_named(std::string_view name) {
   std::vector<std::string_view> known;
   for (const ScenarioFile& file : preset_files) {
     const ProgramsFile preset = TRY(read_programs_file(file.text, file.path, true));
-    if (file.path == name || std::ranges::count(preset.aliases, name) > 0)
-      return preset.programs.front();
+    if (file.path == name || std::ranges::count(preset.aliases, name) > 0) {
+      if (has_own_name || preset.without_name.empty()) return preset.programs.front();
+      return Error(Errc::invalid_argument, preset.without_name);
+    }
     if (std::ranges::count(preset.tls_schemes, name) > 0)
       return Error(Errc::invalid_argument,
                    "Faultline cannot read a queue's protocol inside TLS. Give the program a URL "
@@ -68,23 +73,13 @@ std::string name_of_mock_server(const Endpoint& address) {
   return name;
 }
 
-}  // namespace
-
-void set_presets(std::span<const ScenarioFile> files) noexcept { preset_files = files; }
-
-Result<Program> preset_for(std::string_view word) {
-  if (const std::size_t equals = word.find('='); equals < word.find(':')) {
-    Program named = TRY(preset_for(word.substr(equals + 1)));
-    named.name = word.substr(0, equals);
-    return named;
-  }
-
+Result<Program> preset_at(std::string_view word, bool has_own_name) {
   std::optional<Url> url = parse_url(std::string(word));
   // The URL is not quoted, because it may have a password.
   if (const std::size_t end = word.find("://"); !url && end != std::string_view::npos)
     return Error(Errc::invalid_argument, "expected " + std::string(word.substr(0, end)) +
                                              "://[USER:PASSWORD@]HOST[:PORT][/DATABASE]");
-  Program program = TRY(preset_named(url ? url->scheme : word));
+  Program program = TRY(preset_named(url ? url->scheme : word, has_own_name));
   const bool is_mock_server = program.is_mock_server();
   if (!url && is_mock_server)
     return Error(Errc::invalid_argument,
@@ -121,6 +116,19 @@ Result<Program> preset_for(std::string_view word) {
       RE2::PartialMatch(options, "(?i)[?&]" + option + R"(=([\w-]+))", &value.text);
   }
   return program;
+}
+
+}  // namespace
+
+void set_presets(std::span<const ScenarioFile> files) noexcept { preset_files = files; }
+
+Result<Program> preset_for(std::string_view word) {
+  const std::size_t equals = word.find('=');
+  if (equals >= word.find(':')) return preset_at(word, false);
+
+  Program named = TRY(preset_at(word.substr(equals + 1), true));
+  named.name = word.substr(0, equals);
+  return named;
 }
 
 Result<std::vector<Program>> read_programs(std::string_view text, std::string_view file) {

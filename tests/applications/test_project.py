@@ -89,12 +89,6 @@ class Compose(InProject):
         if has("app/nats"):
             self.assertIn("nats://broker:4222", self.draft("--profile", "extra")[0])
 
-    def test_joining_two_kafka_clusters_is_a_comment_and_a_line_of_output(self):
-        self.write("compose.yaml", "services: {a: {image: apache/kafka}, b: {image: apache/kafka}}")
-        self.assertIn("If they are separate clusters", self.draft()[0])
-        printed = self.command(0, "init", "--no-watch", "--", "./run").stdout
-        self.assertIn("If they are separate clusters", printed)
-
     def test_where_projects_keep_the_file(self):
         for path in ("deploy/local/compose.yaml", ".devcontainer/dev.yaml", "own.yaml"):
             self.write(path, "services: {cache: {image: redis}}")

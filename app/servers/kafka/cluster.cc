@@ -3,6 +3,7 @@
 #include "app/model/cluster.h"
 #include "app/servers/kafka/broker_faults.h"
 #include "app/servers/kafka/fixes.h"
+#include "app/servers/kafka/further_cluster.h"
 #include "app/servers/kafka/kafka_broker.h"
 #include "app/servers/kafka/request_probes.h"
 #include "app/servers/kafka/wire_log.h"
@@ -144,15 +145,15 @@ class KafkaCluster final : public SimulatedCluster {
 
 const ServerKind& kafka_kind() {
   static const KafkaCluster own;
-  static const ServerKind kind{
-      .name = "kafka",
-      .usual_address = "909.$|kafka|broker",
-      .cluster = &own,
-      .fixes = kafka_fixes(),
-      .settings = kafka_settings(),
-      .compose = {.images = {{"kafka(-native|-kraft|-arm)?"},
-                             {"cp-(enterprise-)?kafka|cp-server|confluent-local", "", 0, 4},
-                             {"redpanda", "Kafka"}}}};
+  static const ServerKind kind = with_further_clusters(
+      {.name = "kafka",
+       .usual_address = "909.$|kafka|broker",
+       .cluster = &own,
+       .fixes = kafka_fixes(),
+       .settings = kafka_settings(),
+       .compose = {.images = {{"kafka(-native|-kraft|-arm)?"},
+                              {"cp-(enterprise-)?kafka|cp-server|confluent-local", "", 0, 4},
+                              {"redpanda", "Kafka"}}}});
   return kind;
 }
 

@@ -234,6 +234,14 @@ void hide_in_metadata(protocol::MetadataResponse::Topic& topic,
 
 }  // namespace
 
+std::vector<protocol::BatchView> batches_in(const codec::Records& records) {
+  std::vector<protocol::BatchView> batches;
+  protocol::BatchIterator iterator(records.joined());
+  for (auto batch = iterator.next(); batch && *batch; batch = iterator.next())
+    batches.push_back(**batch);
+  return batches;
+}
+
 ErrorCode first_error(ApiKey api, const WireLog::Message& response) {
   ErrorCode found = ErrorCode::none;
   visit_response(api, response, [&](const auto& typed) { found = error_in(typed); });

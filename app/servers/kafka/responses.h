@@ -9,9 +9,13 @@
 #include <string>
 
 #include "app/servers/kafka/wire_log.h"
+#include "broker/protocol/record.h"
 #include "harness/faults/fault_kind.h"
 
 namespace faultline::harness {
+
+/// The list ends before the first batch that cannot be read.
+std::vector<protocol::BatchView> batches_in(const codec::Records& records);
 
 /// Returns the first error code in a response, or ErrorCode::none.
 protocol::ErrorCode first_error(protocol::ApiKey api, const WireLog::Message& response);

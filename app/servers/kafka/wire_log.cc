@@ -25,15 +25,6 @@ constexpr std::size_t id_bytes_max = 512 << 10;
 constexpr std::size_t libraries_max = 3;
 constexpr std::size_t library_bytes_max = 100;
 
-// The list ends before the first batch that cannot be read.
-std::vector<protocol::BatchView> batches_in(const codec::Records& records) {
-  std::vector<protocol::BatchView> batches;
-  protocol::BatchIterator iterator(records.joined());
-  for (auto batch = iterator.next(); batch && *batch; batch = iterator.next())
-    batches.push_back(**batch);
-  return batches;
-}
-
 void raise_timeout(Duration& longest, std::int32_t milliseconds) {
   longest = std::max<Duration>(longest, milliseconds * 1ms);
 }
