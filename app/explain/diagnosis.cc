@@ -436,6 +436,9 @@ class VerdictReporter {
       evidence.groups.push_back({records, std::string(symptom), cause.text, std::string(fix.id),
                                  text_of(fix, seen_.libraries), cause.history});
       evidence.leads.push_back(leads_of(cause, seen_, expectation_));
+      // Another service writes that output, so the last write of this one is no lead.
+      if (is_one_of_several_ && cause.has_no_write && cause.fix == nullptr)
+        evidence.leads.back().requests.clear();
       for (const RequestId request : cause.witness) {
         if (operation_of_.contains(request)) witness.insert(operation_of_.at(request));
       }

@@ -175,6 +175,7 @@ Explanation RecordFollower::cause_of(Symptom symptom, Histories histories) const
   if (!histories.missing_write.empty())
     words.missing = fmt::format("its {} for {}", quoted_bytes(histories.missing_write), words.it);
 
+  const bool is_traceable = histories.is_traceable();
   Explanation found{fmt::format(
       "the cause is not known, because even in the baseline no request shows the write of {} to {}",
       name, words.output)};
@@ -182,14 +183,15 @@ Explanation RecordFollower::cause_of(Symptom symptom, Histories histories) const
       first_step(histories.run, Action::written) != nullptr && symptom == Symptom::loss) {
     found.text =
         "the cause is not known, because no request shows where the command finds its records";
-  } else if (histories.is_traceable() || histories.is_passed_over()) {
+  } else if (is_traceable || histories.is_passed_over()) {
     found = find_cause(symptom, histories.run, histories.baseline, words).explanation;
   }
   if (symptom == Symptom::loss && input && found.fix == nullptr)
-    found = loss_at_file(run_, baseline_, *input, histories.run, histories.is_traceable(), name)
-                .value_or(found);
+    found =
+        loss_at_file(run_, baseline_, *input, histories.run, is_traceable, name).value_or(found);
 
   found.input = input;
+  found.has_no_write = !is_traceable;
   // The write of a record has no part in where a later process begins.
   if (found.fix == nullptr || found.fix->mistake != Mistake::starts_at_end)
     add_writes(histories.run, histories.baseline, found);

@@ -55,12 +55,11 @@ class PrintedRows final : public OutputQuery {
 
 std::unique_ptr<OutputQuery> query_for(const IoChannel& channel, const Scenario& scenario,
                                        Dependencies& dependencies, const ProgramNode& instance) {
-  const Program* server = program_named(scenario, channel.prefix);
-  if (const BuiltInServer* mock = dependencies.built_in_named(channel.prefix);
-      mock != nullptr && server->query.empty())
+  if (const BuiltInServer* mock = dependencies.built_in_named(channel.prefix))
     return std::make_unique<MockServerCalls>(*mock, channel.text,
                                              static_cast<const Program&>(instance.program()));
 
+  const Program* server = program_named(scenario, channel.prefix);
   const auto print = [server, text = channel.text, &dependencies, &instance](Env& env) {
     return server != nullptr
                ? dependencies.run_client(env, *server, server->query, text)

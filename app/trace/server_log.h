@@ -24,6 +24,8 @@ struct Explanation {
   std::optional<std::size_t> input{};
   std::optional<Step> last_write{};
   std::optional<Step> usual_write{};
+  bool has_no_write =
+      false;  // No request of this application writes the record, even in the baseline.
   std::string_view row{};  // The name of its row in the table of causes.
 };
 
