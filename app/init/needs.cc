@@ -36,7 +36,8 @@ bool lacks_server(const Draft& draft, const std::string& item) {
 Draft NeedSupplier::for_watching(Draft draft) const {
   // A host that resolves lets the program show the port that it wants. And a test with such an
   // address has brokers, although it names no topic yet.
-  draft.add("broker_addresses", {to_string(cluster().usual_addresses().front())});
+  if (draft.clusters.size() < 2)
+    draft.add("broker_addresses", {to_string(cluster().usual_addresses().front())});
   for (const std::string& host : unknown_hosts_) draft.add("broker_addresses", {host + ":1"});
 
   // The user may name a server that an earlier `init` has found, and that this one has yet to find.
@@ -68,6 +69,7 @@ bool NeedSupplier::supply(const Observation& seen, bool has_input) {
     if (seen.inputs.empty() && tried_.insert("reads " + server).second &&
         give_brokers_to(server, draft_))
       return true;
+    if (!seen.inputs.empty()) note_unfed_cluster(server, draft_);
   }
   bool has_changed = supply_in_server(seen.server_error);
   for (const std::string& step : seen.missing_steps) has_changed = supply_step(step) || has_changed;

@@ -9,15 +9,15 @@
 namespace faultline::harness {
 namespace {
 
-class MockServerCalls final : public OutputQuery {
+class BuiltInRecords final : public OutputQuery {
  public:
-  MockServerCalls(const BuiltInServer& server, std::string prefix, const Program& program)
+  BuiltInRecords(const BuiltInServer& server, std::string prefix, const Program& program)
       : server_(server),
         prefix_(std::move(prefix)),
         is_last_value_(program.guarantee == checkers::Guarantee::last_value) {}
 
-  Result<std::vector<WrittenRecord>> read(Env&) override {
-    return server_.records(prefix_, is_last_value_);
+  Result<std::vector<WrittenRecord>> read(Env& env) override {
+    return server_.read(env, prefix_, is_last_value_);
   }
 
  private:
@@ -55,9 +55,9 @@ class PrintedRows final : public OutputQuery {
 
 std::unique_ptr<OutputQuery> query_for(const IoChannel& channel, const Scenario& scenario,
                                        Dependencies& dependencies, const ProgramNode& instance) {
-  if (const BuiltInServer* mock = dependencies.built_in_named(channel.prefix))
-    return std::make_unique<MockServerCalls>(*mock, channel.text,
-                                             static_cast<const Program&>(instance.program()));
+  if (const BuiltInServer* built_in = dependencies.built_in_named(channel.prefix))
+    return std::make_unique<BuiltInRecords>(*built_in, channel.text,
+                                            static_cast<const Program&>(instance.program()));
 
   const Program* server = program_named(scenario, channel.prefix);
   const auto print = [server, text = channel.text, &dependencies, &instance](Env& env) {

@@ -247,7 +247,7 @@ class ComposeDrafter {
     if (!keys.empty())
       notes.push_back(fmt::format("Keys that the test ignores: {}.", fmt::join(keys, ", ")));
 
-    if (!draft_.clusters.empty() && draft_.command.empty()) draft_.add("with", {"kafka"});
+    if (draft_.clusters.size() == 1 && draft_.command.empty()) draft_.add("with", {"kafka"});
     if (!draft_.services.empty() && !draft_.command.empty())
       notes.emplace_back(
           "The other built services are in the file, commented out. To test all of them together, "

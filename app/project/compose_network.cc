@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <numeric>
 
+#include "app/project/images.h"
+
 namespace faultline::harness {
 namespace {
 
@@ -57,57 +59,97 @@ std::string cluster_setting_in(const std::string& configuration) {
   return found;
 }
 
-/// Returns the service behind HOST:PORT in the settings of `own`, or else that address.
-std::string service_at(const std::string& host, const std::string& port, const ComposeService& own,
-                       const ComposeProject& project) {
-  const bool is_local = host == "localhost" || host == "127.0.0.1";
-  if (is_local && !own.has_host_network) return own.name;
-  for (const ComposeService& service : project.services) {
-    if (service.hosts.contains(host)) return service.name;
-  }
-  return host + ":" + port;
+/// Returns the hosts of a list such as "1@a:9093,2@b:9093".
+std::vector<std::string> hosts_in(const std::string& list) {
+  return all_matches(list + ",", R"((?:\w+@|\w+://)?([\w.-]*)[:\d]*, ?)");
 }
 
-/// Returns the members of a list such as "1@a:9093,2@b:9093".
-std::set<std::string> services_in(re2::StringPiece list, const ComposeService& own,
-                                  const ComposeProject& project) {
-  static const RE2 address(R"((?:^|[,@ ]|://)([\w.-]+)(?::(\d+)|(?:,|$)))", RE2::Latin1);
-  std::set<std::string> services;
-  for (std::string host, port; RE2::FindAndConsume(&list, address, &host, &port);)
-    services.insert(service_at(host, port, own, project));
-  return services;
+const ComposeService* service_at(const std::string& host, const ComposeProject& project) {
+  const auto found = std::ranges::find_if(
+      project.services, [&](const ComposeService& one) { return one.hosts.contains(host); });
+  return found == project.services.end() ? nullptr : &*found;
 }
 
-/// Two brokers are in one cluster if these sets have a common member.
-std::set<std::string> cluster_signs_of(const ComposeService& broker, const ComposeProject& project,
-                                       const ReadFile& read) {
+/// Without a setting that names its cluster, an image is a cluster of one node. That does not hold
+/// if it may have such a setting in a form that we cannot read, or a default for ZooKeeper.
+bool is_plainly_alone(const ComposeService& broker, const std::string& configuration,
+                      const ComposeProject& project, const ReadFile& read) {
+  const auto has_settings = [&](const auto& mount) {
+    return read(mount.second) || read(mount.second / "redpanda.yaml");
+  };
+  const auto is_zookeeper = [](const ComposeService& one) {
+    return image_named(one.image).scheme == "zookeeper";
+  };
+  static const RE2 mention(R"((?i)zookeeper|seed|quorum|\s-s\s)", RE2::Latin1);
+  return broker.dockerfile.empty() && std::ranges::none_of(broker.mounts, has_settings) &&
+         std::ranges::none_of(project.services, is_zookeeper) &&
+         !RE2::PartialMatch(configuration, mention);
+}
+
+/// Two brokers are in one cluster if these sets have a common member. Returns nothing if the
+/// broker's settings do not show its cluster.
+std::optional<std::set<std::string>> cluster_signs_of(const ComposeService& broker,
+                                                      const ComposeProject& project,
+                                                      const ReadFile& read) {
   static const RE2 setting(
-      R"((?i)(zookeeper[._]connect|quorum[._]voters|quorum[._]bootstrap[._]servers|--seeds))"
+      R"((?i)(?:(zookeeper[._]connect)|quorum[._]voters|quorum[._]bootstrap[._]servers|--seeds))"
       R"([ =]+["']?((?:[\w.@:-]|, ?)+)(/[\w./-]*)?)",
       RE2::Latin1);
-  const std::string configuration = server_configuration(broker, {}, read);
+  std::string configuration = server_configuration(broker, {}, read);
+  for (const auto& [target, source] : broker.mounts)
+    configuration += read(source / "server.properties").value_or("") + "\n";
+  RE2::GlobalReplace(&configuration, R"((?m)^\s*#.*)", "");
+  if (!RE2::PartialMatch(configuration, setting) &&
+      !is_plainly_alone(broker, configuration, project, read))
+    return std::nullopt;
+
   std::set<std::string> signs{broker.name};
   re2::StringPiece rest(configuration);
-  for (std::string name, list, path; RE2::FindAndConsume(&rest, setting, &name, &list, &path);) {
+  for (std::string zookeeper, list, path;
+       RE2::FindAndConsume(&rest, setting, &zookeeper, &list, &path);) {
     while (path.ends_with('/')) path.pop_back();
-    for (const std::string& service : services_in(list, broker, project))
-      signs.insert(service + path);
-  }
+    for (const std::string& host : hosts_in(list)) {
+      const bool is_local = host == "localhost" || host == "127.0.0.1" || host == "0.0.0.0";
+      if (is_local && zookeeper.empty() && !broker.has_host_network) continue;
+      const ComposeService* named = service_at(host, project);
+      if (named == nullptr) return std::nullopt;
 
-  // A client's bootstrap servers show a cluster whose own settings we cannot read.
-  static const RE2 bootstrap_list(R"(([\w.-]+:\d+(?:,(?:\w+://)?[\w.-]+:\d+)+))", RE2::Latin1);
-  for (const ComposeService& client : project.services) {
-    const std::string text = settings_text_of(client);
-    rest = text;
-    for (std::string list; RE2::FindAndConsume(&rest, bootstrap_list, &list);) {
-      std::set<std::string> listed = services_in(list, client, project);
-      if (listed.contains(broker.name)) signs.merge(listed);
+      signs.insert(named->name + path);
+      if (zookeeper.empty()) continue;
+      // Each broker may name another member of one ensemble.
+      const std::string ensemble = server_configuration(*named, {}, read);
+      for (const ComposeService& other : project.services) {
+        if (names_as_peer(ensemble, other)) signs.insert(other.name + path);
+      }
     }
   }
   return signs;
 }
 
+/// Returns the services that are in a list of addresses together with this broker.
+std::set<std::string> listed_with(const ComposeService& broker, const ComposeProject& project) {
+  static const RE2 address_list(R"(([\w.-]+:\d+(?:, ?(?:\w+://)?[\w.-]+:\d+)+))", RE2::Latin1);
+  std::set<std::string> all;
+  for (const ComposeService& client : project.services) {
+    for (const std::string& list : all_matches(settings_text_of(client), address_list)) {
+      std::set<std::string> listed;
+      for (const std::string& host : hosts_in(list)) {
+        if (const ComposeService* named = service_at(host, project)) listed.insert(named->name);
+      }
+      if (listed.contains(broker.name)) all.merge(listed);
+    }
+  }
+  return all;
+}
+
 }  // namespace
+
+std::vector<std::string> all_matches(const std::string& text, const RE2& pattern) {
+  std::vector<std::string> matches;
+  re2::StringPiece rest(text);
+  for (std::string match; RE2::FindAndConsume(&rest, pattern, &match);) matches.push_back(match);
+  return matches;
+}
 
 bool is_docker_host(const std::string& name) { return RE2::FullMatch(name, docker_host_names); }
 
@@ -151,13 +193,20 @@ std::vector<std::size_t> cluster_leaders(std::span<const ComposeService* const> 
   return leaders;
 }
 
-std::vector<std::size_t> kafka_clusters(std::span<const ComposeService* const> brokers,
+std::vector<BrokerPlace> kafka_clusters(std::span<const ComposeService* const> brokers,
                                         const ComposeProject& project, const ReadFile& read) {
+  std::vector<BrokerPlace> places(brokers.size());
   std::vector<std::size_t> firsts(brokers.size());
   std::iota(firsts.begin(), firsts.end(), std::size_t{0});
   std::map<std::string, std::size_t> holders;  // The first broker with each sign.
   for (std::size_t own = 0; own < brokers.size(); ++own) {
-    for (const std::string& sign : cluster_signs_of(*brokers[own], project, read)) {
+    const auto shown = cluster_signs_of(*brokers[own], project, read);
+    places[own].is_guess = !shown;
+    std::set<std::string> signs = listed_with(*brokers[own], project);
+    signs.merge(shown.value_or(std::set{brokers[own]->name, brokers.front()->name}));
+    // If the cluster of the first one is not known, then no other is known to differ from it.
+    if (places.front().is_guess) signs.insert(brokers.front()->name);
+    for (const std::string& sign : signs) {
       const std::size_t other = firsts[holders.try_emplace(sign, own).first->second];
       const std::size_t from = std::max(firsts[own], other);
       const std::size_t to = std::min(firsts[own], other);
@@ -166,8 +215,9 @@ std::vector<std::size_t> kafka_clusters(std::span<const ComposeService* const> b
   }
 
   std::map<std::size_t, std::size_t> numbers;
-  for (std::size_t& one : firsts) one = numbers.try_emplace(one, numbers.size()).first->second;
-  return firsts;
+  for (std::size_t own = 0; own < brokers.size(); ++own)
+    places[own].cluster = numbers.try_emplace(firsts[own], numbers.size()).first->second;
+  return places;
 }
 
 bool has_address_of(const ComposeService& client, const ComposeService& server) {

@@ -6,7 +6,14 @@
 
 #include "app/project/compose.h"
 
+namespace re2 {
+class RE2;
+}
+
 namespace faultline::harness {
+
+/// Returns the first group of each match.
+std::vector<std::string> all_matches(const std::string& text, const re2::RE2& pattern);
 
 /// Returns whether Docker or Podman gives this name to the machine that publishes the ports.
 bool is_docker_host(const std::string& name);
@@ -22,10 +29,14 @@ std::string settings_text_of(const ComposeService& service);
 std::vector<std::size_t> cluster_leaders(std::span<const ComposeService* const> servers,
                                          const ReadFile& read);
 
-/// Returns for each Kafka broker the number of its cluster, counted from 0 in their order. Brokers
-/// are one cluster if they share a controller, a seed or a ZooKeeper path, or if any service lists
-/// them together.
-std::vector<std::size_t> kafka_clusters(std::span<const ComposeService* const> brokers,
+struct BrokerPlace {
+  std::size_t cluster = 0;  // The clusters count from 0, in the order of their first brokers.
+  bool is_guess = false;    // Its settings do not show its cluster, so it is in the first one.
+};
+
+/// Returns the place of each Kafka broker. Brokers are one cluster if they share a controller, a
+/// seed or a ZooKeeper path, or if any service lists them together.
+std::vector<BrokerPlace> kafka_clusters(std::span<const ComposeService* const> brokers,
                                         const ComposeProject& project, const ReadFile& read);
 
 /// Returns whether the command or a variable of `client` has HOST:PORT for a host of `server`.

@@ -16,13 +16,6 @@
 namespace faultline::harness {
 namespace {
 
-std::vector<std::string> all_matches(const std::string& text, const RE2& pattern) {
-  std::vector<std::string> matches;
-  re2::StringPiece rest(text);
-  for (std::string match; RE2::FindAndConsume(&rest, pattern, &match);) matches.push_back(match);
-  return matches;
-}
-
 /// Escapes a value for its place in a URL, but leaves its variables as they are.
 std::string part_of_url(const std::string& text) {
   if (has_variable(text)) return text;
@@ -85,6 +78,10 @@ void ServerDrafter::add_broker(const ComposeService& service, const Image& image
       addresses.insert({parsed->host == "127.0.0.1" ? "localhost" : parsed->host, parsed->port});
   }
   for (const std::string& host : service.hosts) addresses.insert({host, 9092});
+  for (const ComposePort& port : service.ports) {
+    if (port.published != 0 && port.target == 9092)
+      addresses.insert({"localhost", static_cast<std::uint16_t>(port.published)});
+  }
   for (const std::string& host : docker_hosts_) {
     for (const ComposePort& port : service.ports) {
       if (port.published != 0) addresses.insert({host, static_cast<std::uint16_t>(port.published)});
@@ -140,17 +137,24 @@ void ServerDrafter::add_server(const ComposeService& service, const Image& image
 void ServerDrafter::add_clusters() {
   std::vector<const ComposeService*> services;
   for (const Broker& broker : brokers_) services.push_back(broker.service);
-  const std::vector<std::size_t> clusters = kafka_clusters(services, project_, read_if_there);
+  const std::vector<BrokerPlace> places = kafka_clusters(services, project_, read_if_there);
   const std::vector<Endpoint> usual = cluster().usual_addresses();
 
   std::set<std::string> taken;  // The listeners of two containers may both advertise localhost.
   for (std::size_t index = 0; index < brokers_.size(); ++index) {
     Broker& broker = brokers_[index];
-    broker.cluster = clusters[index];
+    broker.cluster = places[index].cluster;
+    if (places[index].is_guess && brokers_.size() > 1)
+      draft_.notes.push_back(fmt::format(
+          "{}: the settings of '{}' do not show its Kafka cluster, so it is taken to have no "
+          "separate one. If it has, move its addresses to NAME=kafka://HOST:PORT in `with`.",
+          broker.service->place, broker.service->name));
     if (broker.cluster == draft_.clusters.size()) {
       const std::string name = server_name_of(*broker.service);
-      const bool is_of_brokers = std::ranges::count(usual, name, &Endpoint::host) > 0;
-      draft_.clusters.push_back({is_of_brokers ? name + "-cluster" : name});
+      // The brokers have the usual host names, and Redpanda's registry has that of its service.
+      const bool is_taken = std::ranges::count(usual, name, &Endpoint::host) > 0 ||
+                            std::ranges::count(servers_, broker.service, &Server::service) > 0;
+      draft_.clusters.push_back({is_taken ? name + "-cluster" : name});
     }
     DraftCluster& own = draft_.clusters.at(broker.cluster);
     own.services.push_back(broker.service->name);

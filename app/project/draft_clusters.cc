@@ -27,9 +27,10 @@ std::string note_on_further(const DraftCluster& further) {
 
 void write_clusters(Draft& draft) {
   if (draft.clusters.empty()) return;
+  // A further cluster may have one of the usual addresses, so then the file lists all of them.
   const std::vector<Endpoint> usual = cluster().usual_addresses();
   for (const std::string& address : draft.clusters.front().addresses) {
-    if (std::ranges::count(usual, *parse_endpoint(address)) == 0)
+    if (draft.clusters.size() > 1 || std::ranges::count(usual, *parse_endpoint(address)) == 0)
       draft.add("broker_addresses", {address});
   }
   draft.notes.push_back(note_on_brokers(draft.clusters.front()));
@@ -62,6 +63,16 @@ bool give_brokers_to(const std::string& name, Draft& draft) {
   std::iter_swap(draft.clusters.begin(), chosen);
   write_clusters(draft);
   return true;
+}
+
+void note_unfed_cluster(const std::string& name, Draft& draft) {
+  const std::string note = fmt::format(
+      "The program also reads from '{}'. That cluster gets no input, so the test does not show "
+      "what becomes of its records.",
+      name);
+  if (std::ranges::count(draft.clusters, name, &DraftCluster::name) > 0 &&
+      std::ranges::count(draft.notes, note) == 0)
+    draft.notes.push_back(note);
 }
 
 }  // namespace faultline::harness

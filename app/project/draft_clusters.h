@@ -12,4 +12,7 @@ void write_clusters(Draft& draft);
 /// Gives the brokers to a further cluster. Returns whether the draft has one of that name.
 bool give_brokers_to(const std::string& name, Draft& draft);
 
+/// Notes that the program also reads from this server, if it is a further cluster.
+void note_unfed_cluster(const std::string& name, Draft& draft);
+
 }  // namespace faultline::harness

@@ -271,7 +271,9 @@ class ServerConnection final : public InterceptedStream {
 
   void join_transaction(Awaited& awaited, const std::string& name) {
     ServerCall& call = *awaited.call;
-    auto& open = interceptor().shared.transactions.try_emplace(name, awaited.index).first->second;
+    auto& open = interceptor()
+                     .shared.transactions.try_emplace(call.server + " " + name, awaited.index)
+                     .first->second;
     open.inputs.insert(call.inputs.begin(), call.inputs.end());
     call.transaction = open.first_call;
     if (is_commit(call.kind)) call.inputs = {open.inputs.begin(), open.inputs.end()};

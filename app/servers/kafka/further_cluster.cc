@@ -7,6 +7,7 @@
 #include "app/dependencies/built_in.h"
 #include "app/protocols/traffic_counter.h"
 #include "app/servers/kafka/responses.h"
+#include "broker/client/consumer/consumer.h"
 #include "broker/client/record.h"
 #include "broker/protocol/frame.h"
 #include "broker/protocol/messages.h"
@@ -20,13 +21,47 @@ constexpr RequestKind kafka_commit{Purpose::write, "before Kafka commit", "after
 constexpr RequestKind kafka_write{Purpose::write, "before Kafka write", "after Kafka write"};
 constexpr RequestKind kafka_read{Purpose::lookup, "before Kafka read", "after Kafka read"};
 
+/// Returns the committed records of a topic, or none if it is not there yet.
+client::ClientResult<std::vector<WrittenRecord>> read_whole_topic(Env& env, const Endpoint& broker,
+                                                                  const std::string& topic) {
+  const Time deadline = env.clock.now() + 5s;
+  client::ConsumerConfig config;
+  config.cluster.bootstrap = {broker};
+  config.cluster.auto_create_topics_allowed = false;
+  config.offset_reset = client::OffsetReset::earliest;
+  config.isolation = client::Isolation::read_committed;
+
+  std::vector<WrittenRecord> records;
+  client::Cluster cluster(env, config.cluster, "topics");
+  if (TRY(cluster.describe(std::nullopt, deadline)).topic(topic) == nullptr) return records;
+
+  client::Consumer consumer(env, config, "output");
+  const std::vector<TopicPartition> partitions = TRY(consumer.partitions_of(topic, deadline));
+  const std::map<TopicPartition, std::int64_t> ends =
+      TRY(consumer.end_offsets(partitions, deadline));
+  consumer.assign(partitions);
+  TRY(consumer.resolve_positions(deadline));
+  const auto is_read = [&](const auto& end) { return consumer.position(end.first) >= end.second; };
+  while (!std::ranges::all_of(ends, is_read)) {
+    if (env.clock.now() > deadline) return client::ClientError(Error(Errc::timed_out));
+    const client::Polled polled = TRY(consumer.poll(10ms));
+    for (const client::ConsumerRecord& record : polled.records)
+      records.push_back({.output = "",
+                         .key = std::string(client::text_of(record.key)),
+                         .value = std::string(client::text_of(record.value)),
+                         .has_headers = !record.headers.empty()});
+  }
+  return records;
+}
+
 /// It prints "ready" when it serves clients.
 class SingleBroker final : public BuiltInServer {
  public:
   Serve serve(const Run&, const Program& program, std::size_t index) override {
     BrokerConfig config;
     config.listeners = fmt::format("0.0.0.0:{}", program.ready.port);
-    config.advertised_listeners = fmt::format("{}:{}", program.nodes()[index], program.ready.port);
+    address_ = {program.nodes()[index], static_cast<std::uint16_t>(program.ready.port)};
+    config.advertised_listeners = to_string(address_);
 
     return [config](Env& env, Event& stop, const sim::process::OnLine& print) {
       BrokerWatch watch;
@@ -36,6 +71,17 @@ class SingleBroker final : public BuiltInServer {
       return run_broker(env, config, stop, watch);
     };
   }
+
+  Result<std::vector<WrittenRecord>> read(Env& env, const std::string& topic, bool) const override {
+    auto records = read_whole_topic(env, address_, topic);
+    if (records) return *std::move(records);
+    return Error(Errc::invalid_argument,
+                 fmt::format("the topic '{}' of {} cannot be read: {}", topic, address_.host,
+                             to_string(records.error())));
+  }
+
+ private:
+  Endpoint address_;
 };
 
 /// Returns the next frame without its length, if it is complete.
@@ -110,6 +156,15 @@ class KafkaProtocol final : public WireProtocol {
     return name.empty() && known != learned->end() ? known->second : name;
   }
 
+  /// Before KIP-890 the transactions of a producer share its epoch, so their ends are counted.
+  std::string& ends_of(std::int64_t producer) const {
+    return learned->try_emplace(fmt::format("ends of {}", producer), "0").first->second;
+  }
+
+  std::string transaction_of(std::int64_t producer, std::int16_t epoch) const {
+    return fmt::format("{} {} {}", producer, epoch, ends_of(producer));
+  }
+
   std::vector<WireRequest> parts_of(const Sent& sent) const {
     using namespace protocol;
     WireRequest whole{.text = std::string(to_string(sent.api))};
@@ -122,18 +177,19 @@ class KafkaProtocol final : public WireProtocol {
           if (traffic != nullptr)
             traffic->add_subscription(topic_name(topic.topic, topic.topic_id));
         }
+        [[fallthrough]];
+      case ApiKey::share_fetch:
         whole.kind = &kafka_read;
         whole.blocks = true;
         break;
       case ApiKey::end_txn:
         if (const auto& end = message_as<EndTxnRequest>(*sent.request); end.committed) {
           whole.kind = &kafka_commit;
-          whole.transaction = fmt::format("{} {}", end.producer_id, end.producer_epoch);
+          whole.transaction = transaction_of(end.producer_id, end.producer_epoch);
         }
         break;
       case ApiKey::join_group:
-      case ApiKey::sync_group:
-      case ApiKey::share_fetch: whole.blocks = true; break;
+      case ApiKey::sync_group: whole.blocks = true; break;
       default: break;
     }
     return {whole};
@@ -149,7 +205,7 @@ class KafkaProtocol final : public WireProtocol {
       for (const auto& partition : topic.partition_data) {
         for (const protocol::BatchView& batch : batches_in(partition.records)) {
           if (produce.transactional_id)
-            write.transaction = fmt::format("{} {}", batch.producer_id(), batch.producer_epoch());
+            write.transaction = transaction_of(batch.producer_id(), batch.producer_epoch());
           const Result<std::vector<protocol::Record>> records = protocol::read_records(batch);
           if (!records) continue;
           for (const protocol::Record& record : *records) {
@@ -174,7 +230,12 @@ class KafkaProtocol final : public WireProtocol {
         return {note_topics(message_as<MetadataRequest>(*sent.request),
                             message_as<MetadataResponse>(response))};
       case ApiKey::fetch: count_records(message_as<FetchResponse>(response)); break;
-      case ApiKey::end_txn: return {response_with(first_error(sent.api, response), true)};
+      case ApiKey::end_txn: {
+        const ErrorCode error = first_error(sent.api, response);
+        std::string& ends = ends_of(message_as<EndTxnRequest>(*sent.request).producer_id);
+        if (error == ErrorCode::none) ends = std::to_string(std::stoull(ends) + 1);
+        return {response_with(error, true)};
+      }
       default: break;
     }
     return {response_with(ErrorCode::none, false)};
