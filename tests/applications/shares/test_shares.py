@@ -10,7 +10,7 @@ import pytest
 from applications import runtimes
 from applications.case import IN_AND_OUT, UNHURRIED
 from applications.mistakes import app, found_no_failure
-from support.program import FAULTLINE, ROOT, faultline
+from support.program import ANY_STATUS, FAULTLINE, ROOT, faultline
 
 pytestmark = [pytest.mark.ci, pytest.mark.needs("supervisor")]
 HERE = pathlib.Path(__file__).resolve().parent
@@ -43,6 +43,28 @@ def test_kills_that_use_up_the_attempts_are_no_loss(kills, worker, tmp_path):
     )
     text = faultline("run", "kills.toml", "--verbose", cwd=tmp_path).text
     assert ("1 exhausted by faults" in " ".join(text.split())) == (kills == 5), text
+
+
+@pytest.mark.nightly(every=3)
+def test_brokers_that_do_not_report_their_locks_are_refused(worker, tmp_path):
+    broker = [str(FAULTLINE), "broker", "--data={{data}}", "--listen=0.0.0.0:9092", "--io=epoll"]
+    (tmp_path / "foreign.toml").write_text(
+        f"""
+        like = "kafka-4"
+        duration = "10s"
+        topic = [{{ name = "in", replication = 1 }}, {{ name = "out", replication = 1 }}]
+        cluster.brokers = 1
+        cluster.program.command = {json.dumps(broker)[:-1]},
+            "--set=advertised.listeners={{{{name}}}}:9092"]
+        cluster.program.ready.port = 9092
+        [[program]]
+        command = {json.dumps(worker)}
+        reads = ["in"]
+        writes = ["out"]
+        """
+    )
+    text = faultline("run", "foreign.toml", cwd=tmp_path, status=ANY_STATUS).text
+    assert "Remove [cluster.program]" in " ".join(text.split()), text
 
 
 def test_children_that_crash_use_up_the_attempts_themselves(worker, tmp_path):
