@@ -376,9 +376,8 @@ class ProgramChecker {
     if (server == nullptr)
       return require(false, key,
                      unknown_word("server", channel.prefix, known) + " (--with adds one)");
-    const ServerKind* kind = kind_speaking(server->protocol);
-    require(!is_input || kind == nullptr || kind->cluster == nullptr, key,
-            "a further Kafka cluster gets no input. Give the cluster that the program reads to "
+    require(!is_input || server->protocol != cluster_kind().protocol, key,
+            "a further cluster gets no input. Give the cluster that the program reads to "
             "--broker-address, and the other one to --with");
     require(
         !server->query.empty(), key,

@@ -40,11 +40,12 @@ const ServerKind& kind_of(const Program& server) {
   return *kind;
 }
 
-const SimulatedCluster& cluster() {
-  static const SimulatedCluster& only =
-      *(*std::ranges::find_if(server_kinds(), &ServerKind::cluster))->cluster;
+const ServerKind& cluster_kind() {
+  static const ServerKind& only = **std::ranges::find_if(server_kinds(), &ServerKind::cluster);
   return only;
 }
+
+const SimulatedCluster& cluster() { return *cluster_kind().cluster; }
 
 RequestKinds all_request_kinds() {
   static const std::vector<const RequestKind*> all = [] {

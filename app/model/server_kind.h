@@ -114,6 +114,9 @@ std::span<const ServerKind* const> server_kinds();
 const ServerKind* kind_named(std::string_view name);
 const ServerKind* kind_speaking(std::string_view protocol);
 
+/// Returns the kind of the test's own brokers.
+const ServerKind& cluster_kind();
+
 /// Requires: the program's scenario has no problems.
 const ServerKind& kind_of(const Program& server);
 

@@ -7,9 +7,14 @@
 #include <ranges>
 
 #include "app/model/cluster.h"
+#include "app/model/server_kind.h"
 
 namespace faultline::harness {
 namespace {
+
+std::string url_prefix_of(const std::string& name) {
+  return fmt::format("{}={}://", name, scheme_of(cluster_kind()));
+}
 
 std::string note_on_brokers(const DraftCluster& own) {
   return fmt::format("Faultline's brokers replace {}, with our own settings.",
@@ -18,7 +23,7 @@ std::string note_on_brokers(const DraftCluster& own) {
 
 std::string note_on_further(const DraftCluster& further) {
   return fmt::format(
-      "The separate Kafka cluster of {} is the server '{}': one broker without TLS or logins, "
+      "The separate cluster of {} is the server '{}': one broker without TLS or logins, "
       "which gets the faults of a server. Its topics are outputs such as {}:TOPIC.",
       fmt::join(further.services, ", "), further.name, further.name);
 }
@@ -37,7 +42,7 @@ void write_clusters(Draft& draft) {
 
   for (const DraftCluster& further : draft.clusters | std::views::drop(1)) {
     for (const std::string& address : further.addresses)
-      draft.add("with", {further.name + "=kafka://" + address});
+      draft.add("with", {url_prefix_of(further.name) + address});
     // A job's script does not reliably show to which cluster it talks.
     for (const std::string& topic : draft.active("topics"))
       draft.add("setup", {further.name + ":create " + topic});
@@ -54,7 +59,7 @@ bool give_brokers_to(const std::string& name, Draft& draft) {
     return std::ranges::count(former.addresses, line.value) > 0;
   });
   std::erase_if(draft.lists["with"],
-                [&](const DraftLine& line) { return line.value.starts_with(name + "=kafka:"); });
+                [&](const DraftLine& line) { return line.value.starts_with(url_prefix_of(name)); });
   std::erase_if(draft.lists["setup"],
                 [&](const DraftLine& line) { return line.value.starts_with(name + ":create "); });
   std::erase(draft.notes, note_on_brokers(former));

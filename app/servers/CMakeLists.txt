@@ -35,9 +35,9 @@ faultline_embed_files(presets ${CMAKE_CURRENT_SOURCE_DIR}/ /server.toml ${preset
 
 # The symbol audit lets only a server's client use real sockets.
 faultline_component(app_servers
-  SUBFOLDERS . ${folders}
+  SUBFOLDERS . ${folders} kafka/shares
   COLD */server.cc */client*.cc */fixes.cc kafka/cluster.cc kafka/steps.cc kafka/words.cc
-    kafka/aggregate.cc kafka/library_errors.cc kafka/broker_faults.cc kafka/share_admin.cc
+    kafka/aggregate.cc kafka/library_errors.cc kafka/broker_faults.cc kafka/shares/share_admin.cc
     kafka/further_cluster.cc
   WARM
   ALONE registry.cc */client.cc

@@ -11,7 +11,7 @@
 #include "app/servers/kafka/kafka_3.h"
 #include "app/servers/kafka/login.h"
 #include "app/servers/kafka/request_probes.h"
-#include "app/servers/kafka/share_admin.h"
+#include "app/servers/kafka/shares/share_admin.h"
 #include "app/trace/trace_view.h"
 #include "base/endian.h"
 #include "broker/protocol/frame.h"

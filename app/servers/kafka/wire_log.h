@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "app/servers/kafka/error_codes.h"
-#include "app/servers/kafka/share_log.h"
+#include "app/servers/kafka/shares/share_log.h"
 #include "app/trace/server_log.h"
 #include "base/time.h"
 #include "base/uuid.h"

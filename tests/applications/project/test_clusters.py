@@ -10,7 +10,7 @@ from applications.case import PYTHON, InProject
 from applications.mistakes import app
 from support.program import FAULTLINE
 
-MIRROR = pathlib.Path(__file__).resolve().parent / "project/mirror_worker.py"
+MIRROR = pathlib.Path(__file__).resolve().parent / "mirror_worker.py"
 KAFKA = "apache/kafka"
 REDPANDA = "redpandadata/redpanda"
 ZOOKEEPER = {"image": "zookeeper"}
@@ -37,7 +37,7 @@ class Shapes(InProject):
             self.assertEqual(self.further_clusters(a=one, b=one), {"b=kafka://b:9092"})
         a, b = (with_variables(KAFKA_ZOOKEEPER_CONNECT=f"zk:2181/{path}") for path in "ab")
         self.assertEqual(self.further_clusters(a=a, b=b, zk=ZOOKEEPER), {"b=kafka://b:9092"})
-        self.assertIn("separate Kafka cluster of b is the server 'b'", self.draft()[0])
+        self.assertIn("separate cluster of b is the server 'b'", self.draft()[0])
 
     def test_a_common_controller_zookeeper_seed_or_client_makes_one_cluster(self):
         self.write("server.properties", "controller.quorum.bootstrap.servers=a:9093\n")

@@ -1,6 +1,6 @@
 // What the requests of a share group and its leader show about a record, and who has used up its
 // attempts.
-#include "app/servers/kafka/share_log.h"
+#include "app/servers/kafka/shares/share_log.h"
 
 #include "app/servers/kafka/responses.h"
 #include "catch2.h"

@@ -1,4 +1,4 @@
-#include "app/servers/kafka/share_admin.h"
+#include "app/servers/kafka/shares/share_admin.h"
 
 #include <fmt/format.h>
 

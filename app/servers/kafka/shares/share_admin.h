@@ -6,7 +6,7 @@
 #pragma once
 
 #include "app/protocols/interceptor.h"
-#include "app/servers/kafka/share_log.h"
+#include "app/servers/kafka/shares/share_log.h"
 
 namespace faultline::harness {
 

@@ -2,7 +2,7 @@
 // member's id, which is all that a leader knows of a lock's owner.
 #include <algorithm>
 
-#include "app/servers/kafka/share_log.h"
+#include "app/servers/kafka/shares/share_log.h"
 #include "app/servers/kafka/wire_log.h"
 
 namespace faultline::harness {

@@ -1,4 +1,4 @@
-#include "app/servers/kafka/share_log.h"
+#include "app/servers/kafka/shares/share_log.h"
 
 #include <fmt/format.h>
 
