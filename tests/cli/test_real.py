@@ -139,7 +139,9 @@ class Run(Case):
         text = CLUSTER.replace("6s", "3s").replace('"orders" }', f'"orders", {limits} }}')
         text = text.replace('consumer = [{ name = "reader" }]', "")
         result = self.run_real(text, "--set", "cluster.config.log.retention.check.interval.ms=200")
-        self.assertIn("retention.bytes deletes", json.dumps(result))
+        impact = result["impact"]["acks_all"]
+        self.assertEqual(impact["lost"], 0)
+        self.assertGreater(impact["unknown"], 0)  # Retention deleted them before the final read.
 
     @pytest.mark.nightly
     def test_a_server_that_dies_while_it_is_paused_is_a_finding(self):
@@ -162,7 +164,7 @@ class Run(Case):
         for name, reason in (
             ("kip-101", "known bug"),
             ("disk/power-loss", "all of its faults"),
-            ("zookeeper/lock", "only the simulator can check"),
+            ("zookeeper/hunt/scripts", "workloads need the simulator"),
         ):
             self.assertIn(reason, self.call(2, "run", name, "--real", "--skip-unsupported").stderr)
         self.call(2, "run", "s.toml", "--real", "--shrink")
