@@ -59,6 +59,11 @@ std::span<const CauseRow> cause_table() {
       // things.
       {loss, "bad-record", "bad_record committed+final !=ended / !committed written",
        lost_with_bad_record, "{rest}. The only fault was {0}"},
+      {loss, "timer-between-attempts",
+       "failed+final+buffered =committed* =failed / committed+on_timer", ack_on_timer,
+       "it {1} while it was still retrying its write of {it}"},
+      {loss, "commit-between-attempts", "failed+final+buffered =committed* =failed", unconfirmed,
+       "it {1} while it was still retrying its write of {it}"},
       {loss, "failure-committed", "failed+final-unawaited =committed*", ack_of_failure,
        "it {1}, although its write of {it} had failed"},
       {loss, "outage-then-exit", "outage committed* =ended+finished", ack_of_failure,
@@ -86,6 +91,9 @@ std::span<const CauseRow> cause_table() {
       {loss, "ack-before-confirm", "committed+final-offset* / written+publish+unawaited",
        unconfirmed,
        "it {0} without a confirm of its publish. It waits for none in the baseline either"},
+      {loss, "early-in-outage", "outage committed* =ended / committed+sometimes_early", early_ack,
+       "it {1} while {0}, and {2} before {missing}. In the baseline too, it commits some records "
+       "before it has written them"},
       {loss, "outage-then-end", "outage committed* =ended / written committed", ack_of_failure,
        "it {1}, although no write of {it} had succeeded. Meanwhile {0}"},
       {loss, "early-commit", "committed+final+offset* =ended", early_ack,

@@ -80,6 +80,12 @@ void add_writes(const Steps& run, const Steps& baseline, Explanation& found) {
   }
 }
 
+bool commits_early(const Steps& steps) {
+  const Step* commit = first_step(steps, Action::committed);
+  const Step* written = last_step(steps, Action::written);
+  return commit != nullptr && written != nullptr && commit->at < written->responded;
+}
+
 }  // namespace
 
 struct RecordFollower::Histories {
@@ -206,10 +212,27 @@ Explanation RecordFollower::cause_of(Symptom symptom, Histories histories) const
   return found;
 }
 
+bool RecordFollower::has_early_commit_in_baseline() const {
+  constexpr std::size_t records_max = 200;
+  const auto is_early = [this](const OutputRecord& record) {
+    return commits_early(
+        history_of(baseline_, with_input(record), program_.output(record.topic), attribution_));
+  };
+  if (!has_early_commit_)
+    has_early_commit_ = std::ranges::any_of(
+        std::span(baseline_.output).first(std::min(baseline_.output.size(), records_max)),
+        is_early);
+  return *has_early_commit_;
+}
+
 Explanation RecordFollower::cause_of_loss(Histories histories) const {
   if (!program_.confirms.empty()) histories.narrow_to_confirming_process();
   histories.narrow_to_missing_write();
   add_outages(histories.run, run_, histories.baseline, baseline_);
+  // An outage hides whether the program gave a write up, or had not begun it at its commit.
+  if (first_step(histories.run, Action::outage) != nullptr && has_early_commit_in_baseline()) {
+    for (Step& step : histories.baseline) step.traits.add(Trait::sometimes_early);
+  }
   if (run_.disturbance.bad_input && is_only_fault_)
     histories.run.insert(histories.run.begin(),
                          {Action::bad_record, {}, 0, run_.disturbance.bad_text});
@@ -253,11 +276,7 @@ Explanation RecordFollower::explain_loss(const OutputRecord& record) const {
   for (const std::size_t input :
        std::span(record.inputs).first(std::min(record.inputs.size(), inputs_tried_max)))
     of_inputs.push_back(follow({record, input}));
-  const auto is_committed_early = [](const Histories& one) {
-    const Step* commit = first_step(one.baseline, Action::committed);
-    const Step* written = last_step(one.baseline, Action::written);
-    return commit != nullptr && written != nullptr && commit->at < written->responded;
-  };
+  const auto is_committed_early = [](const Histories& one) { return commits_early(one.baseline); };
   const auto held = std::ranges::find_if(of_inputs, is_committed_early);
   if (held == of_inputs.end() || std::ranges::all_of(of_inputs, is_committed_early))
     return cause_of_loss(follow(followed));

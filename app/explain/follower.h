@@ -39,6 +39,7 @@ class RecordFollower {
   FollowedRecord with_input(const checkers::OutputRecord& record) const;
   Explanation cause_of(Symptom symptom, Histories histories) const;
   Explanation cause_of_loss(Histories histories) const;
+  bool has_early_commit_in_baseline() const;
   Explanation cause_of_duplicate(Histories histories) const;
   /// Explains a wrong running total in a topic by the first input that it lacks.
   std::optional<Explanation> explain_by_gap(const checkers::OutputRecord& total) const;
@@ -56,6 +57,7 @@ class RecordFollower {
   const Attribution attribution_;
   mutable std::optional<Attribution> with_follow_ups_;
   mutable std::size_t histories_made_ = 0;
+  mutable std::optional<bool> has_early_commit_;
 };
 
 /// Explains why a program has made no progress since its last one. With `is_blocked`, that

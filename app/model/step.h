@@ -49,8 +49,9 @@ enum class Trait : std::uint8_t {
   at_rebalance,
   overtaken,  // It also covers a later input whose output is written.
   on_timer,
-  cumulative,  // Its request names a later message.
-  blind,       // It deletes an input that its process has not read.
+  sometimes_early,  // In this run, the commit of some record comes before its write has succeeded.
+  cumulative,       // Its request names a later message.
+  blind,            // It deletes an input that its process has not read.
   // Of a write.
   call,  // A request to a server of --with.
   printed,
