@@ -4,6 +4,7 @@ import dataclasses
 
 import pytest
 
+from applications.generated import choices as of_kafka
 from applications.generated import runner
 from applications.generated.queues import recovery
 from applications.generated.systems.choices import Choices
@@ -58,3 +59,15 @@ def test_a_storm_may_use_up_a_limit_of_deliveries(folder):
     words = "app", "--json", "--out", folder / "report", *options, *choices.arguments()
     result = faultline(*words, cwd=runner.build("nats").parent, status=6).json
     assert result["verdict"] == "inconclusive" and "used up" in str(result["unchecked"])
+
+
+@pytest.mark.nightly(every=3)
+def test_an_early_commit_in_an_outage_is_no_ignored_error(folder):
+    """It commits only the batches early that its timer ends."""
+    choices = of_kafka.Choices(
+        *("topic", "short", "age", "one", "earliest", "batch-size", "none", "topic", False),
+        *("dead-letter", "skip", "before-on-timer", 1000, "at-least-once"),
+    )
+    words = "app", "--json", "--keep-going", "--out", folder / "report", *choices.arguments()
+    result = faultline(*words, cwd=runner.build("kafka").parent, status=1).json
+    assert runner.cause_of(choices, result, "kafka") == "right cause"
