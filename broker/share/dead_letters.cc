@@ -12,6 +12,7 @@
 #include "broker/client/connection.h"
 #include "broker/config/effective_config.h"
 #include "broker/protocol/batch_builder.h"
+#include "broker/protocol/messages/produce.h"
 #include "broker/replica/replicas.h"
 #include "broker/share/group_store.h"
 #include "runtime/held_permits.h"
