@@ -11,9 +11,12 @@ from support.program import ROOT, dev
 pytestmark = [pytest.mark.nightly, pytest.mark.serial]
 
 
-def test_the_score_of_the_fixed_sample_does_not_fall():
-    sample = tomllib.loads((ROOT / "tests/mutation/samples.toml").read_text())["nightly"]
+@pytest.mark.parametrize("name", ["nightly", "focused"])
+def test_the_score_of_the_fixed_sample_does_not_fall(name):
+    sample = tomllib.loads((ROOT / "tests/mutation/samples.toml").read_text())[name]
     options = "--only", f"^({'|'.join(sample['killed'])})", "--runs", str(sample["runs"]), "--json"
+    if "profile" in sample:
+        options += "--focus", sample["profile"]
     result = json.loads(dev("mutants", *options, stdout=subprocess.PIPE).stdout)
-    tried = [result["mutants"][name] for name in result["sample"]]
+    tried = [result["mutants"][one] for one in result["sample"]]
     assert tried and [one for one in tried if one["outcome"] != "killed"] == []
