@@ -159,4 +159,5 @@ class Action(unittest.TestCase):
         (self.workspace / ".git").mkdir()
         folder = shutil.copytree(ROOT / ".github/workflows", self.workspace / ".github/workflows")
         shutil.copy(EXAMPLE, folder)
-        self.assertIn("0 errors in 3 files", run(actionlint(), "-verbose", cwd=self.workspace))
+        said = run(actionlint(), "-verbose", cwd=self.workspace)
+        self.assertIn(f"0 errors in {len(list(folder.iterdir()))} files", said)
