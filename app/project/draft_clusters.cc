@@ -35,7 +35,8 @@ void write_clusters(Draft& draft) {
   // A further cluster may have one of the usual addresses, so then the file lists all of them.
   const std::vector<Endpoint> usual = cluster().usual_addresses();
   for (const std::string& address : draft.clusters.front().addresses) {
-    if (draft.clusters.size() > 1 || std::ranges::count(usual, *parse_endpoint(address)) == 0)
+    const auto is_it = [&](const Endpoint& one) { return to_string(one) == address; };
+    if (draft.clusters.size() > 1 || std::ranges::none_of(usual, is_it))
       draft.add("broker_addresses", {address});
   }
   draft.notes.push_back(note_on_brokers(draft.clusters.front()));

@@ -89,6 +89,9 @@ class Shapes(InProject):
         self.assertEqual(test["with"], ["kafka-cluster=kafka://kafka:9092"])
         self.assertEqual(test["broker_addresses"], ["a:9092"])
 
+    def test_an_empty_alias_is_no_crash(self):
+        self.further_clusters(a={"image": KAFKA, "networks": {"own": {"aliases": [""]}}})
+
     def test_a_further_cluster_takes_no_input(self):
         words = "--with", "b=kafka://b:9092", "--reads", "b:in", "--writes", "out", "--", "true"
         self.assertIn("gets no input", self.command(2, "app", *words).stderr)
