@@ -8,6 +8,8 @@ import pytest
 from support import program
 
 pytest_plugins = ("support.tiers", "support.ctest_list")
+# CTest sets this for our own pytest. One that a test starts needs its plugins, as for a user.
+os.environ.pop("PYTEST_DISABLE_PLUGIN_AUTOLOAD", None)
 
 
 @pytest.fixture

@@ -3,6 +3,7 @@ the same hash as on x86-64."""
 
 import json
 import platform
+import re
 import subprocess
 import tempfile
 import unittest
@@ -81,7 +82,8 @@ class Aarch64(unittest.TestCase):
             | {"supervise": supervise},
         )
         self.assertEqual(status, 0, text)
-        self.assertNotIn("skipped", text)
+        # The test of std::random_device applies only to x86-64.
+        self.assertEqual(re.findall(r"skipped '(.*)'", text), ["libstdc++ asks the kernel here"])
 
     def test_a_faulty_application_loses_records(self):
         self.assertIn("never reached 'invoices'", str(self.app(APPLICATION, status=1)))
