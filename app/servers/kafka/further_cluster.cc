@@ -62,6 +62,8 @@ class SingleBroker final : public BuiltInServer {
     config.listeners = fmt::format("0.0.0.0:{}", program.ready.port);
     address_ = {program.nodes()[index], static_cast<std::uint16_t>(program.ready.port)};
     config.advertised_listeners = to_string(address_);
+    // An output is read anew each time, so a copy with an old timestamp must not expire.
+    set_broker_config(config, "log.retention.ms", "-1").value();
 
     return [config](Env& env, Event& stop, const sim::process::OnLine& print) {
       BrokerWatch watch;
