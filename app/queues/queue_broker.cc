@@ -106,11 +106,11 @@ class QueueClient final : public BrokerClient {
   }
 
   /// Asks the server about input that does not move. A transient queue, a delivery limit or a lost
-  /// response makes it disappear without an event on the wire. Suspends.
+  /// response makes it disappear without an event on the wire. And a copy that the program has sent
+  /// back may never have arrived. Suspends.
   Result<> look_for_gone_input() {
     const Time asked_at = use_.server.run.world.now();
-    if (use_.trace.run().ended != Time{} || asked_at - log_->last_transfer < count_interval)
-      return {};
+    if (use_.trace.run().ended != Time{} || asked_at - log_->last_move < count_interval) return {};
 
     for (const std::string& name : inputs_) {
       const auto is_in_question = [&](const TrackedMessage& message) {
@@ -120,7 +120,7 @@ class QueueClient final : public BrokerClient {
 
       const std::size_t known = log_->messages.size();
       const std::int64_t count = TRY(messages_to_deliver(name));
-      if (count >= 0 && log_->last_transfer < asked_at && log_->messages.size() == known)
+      if (count >= 0 && log_->last_move < asked_at && log_->messages.size() == known)
         log_->note_count(name, count == 0, asked_at);
     }
     return look_for_parked_input(asked_at);
@@ -139,7 +139,7 @@ class QueueClient final : public BrokerClient {
                                  .field = tag.substr(blank + 1)};
       const std::int64_t count = TRY(use_.server.client.ask(request)).count;
       if (count > 0) found_.emplace(parking.at, tag);
-      if (count == 0 && log_->last_transfer < asked_at) log_->forget_parking(tag);
+      if (count == 0 && log_->last_move < asked_at) log_->forget_parking(tag);
     }
     return {};
   }

@@ -208,6 +208,7 @@ std::vector<const TrackedMessage*> QueueLog::take(const QueueEvent& event,
     }
   }
 
+  if (!affected.empty()) last_move = origin.at;
   if (!affected.empty() || event.kind == Kind::published) last_transfer = origin.at;
   return affected;
 }

@@ -105,7 +105,8 @@ class QueueLog final : public ServerLog {
   std::map<std::size_t, QueueMove> blocking_reads;           // The last one of each connection.
   std::optional<Time> last_restart;
   std::optional<Time> first_delivery;
-  Time last_transfer{};
+  Time last_move{};      // Of an input message.
+  Time last_transfer{};  // Likewise, or of any publish, such as a heartbeat.
   Duration shortest_timeout = Duration::max();
   Duration redelivery_timeout{};
   std::int64_t prefetch = 0;

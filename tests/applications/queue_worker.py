@@ -3,6 +3,7 @@
 list      it uses BLMOVE and LREM in place of a stream
 early     it acknowledges before it prints
 forgets   it does not look for unacknowledged messages at its start
+retries   it sends each message back once, and a heartbeat to another list every second
 kafka     it copies to the topic `out`
 nats      it copies the subject `orders` instead, with a core subscription
 """
@@ -10,6 +11,7 @@ nats      it copies the subject `orders` instead, with a core subscription
 import os
 import socket
 import sys
+import threading
 import time
 
 import redis
@@ -54,6 +56,14 @@ def write(body):
     print(body)
 
 
+def beat():
+    while True:
+        store.rpush("heartbeats", "alive")
+        time.sleep(1)
+
+
+if "retries" in sys.argv:
+    threading.Thread(target=beat, daemon=True).start()
 if "kafka" in sys.argv:
     import confluent_kafka
 
@@ -63,6 +73,9 @@ for body, acknowledge in source():
     if "early" in sys.argv:
         acknowledge()
     time.sleep(0.01)
-    write(body)
+    if "retries" in sys.argv and store.sadd("retried", body):
+        store.rpush("orders", body)
+    else:
+        write(body)
     if "early" not in sys.argv:
         acknowledge()

@@ -35,6 +35,10 @@ class Queues(AppCase):
             NO_FAILURE, *REDIS, "--writes", "-", "--enqueue", ENQUEUE, *faults, *WORKER, "list"
         )
 
+    def test_heartbeats_do_not_keep_the_server_from_being_asked_for_gone_input(self):
+        options = ("--writes", "-", "--enqueue", ENQUEUE, "--faults", "server-down", "--runs", 1)
+        self.app(NO_FAILURE, *REDIS, *options, *WORKER, "list", "retries")
+
     def test_a_queue_mixes_with_a_topic(self):
         self.app(NO_FAILURE, *REDIS, "--writes", "out", *KILLS, *WORKER, "kafka")
 
