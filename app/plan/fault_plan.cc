@@ -579,7 +579,7 @@ void FaultPlan::keep_only(Shard own) {
 }
 
 void FaultPlan::keep_only_storms() {
-  categories.push_back(FaultCategory::storm);
+  has_only_storms = true;
   std::erase_if(runs, [](const PlannedRun& run) { return run.category.has_value(); });
   required = runs.size();
   rare = 0;

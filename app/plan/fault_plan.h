@@ -30,6 +30,7 @@ struct FaultPlan {
   Shard shard{};
   std::vector<MatrixRow> matrix{};  // Of all applications.
   std::uint64_t storms = 0;  // How many a search without a budget makes. With 0, no search does.
+  bool has_only_storms = false;  // The other categories say what they inject.
 
   Scenario scenario(const PlannedRun& run) const;
   bool has_kind(FaultCategory category) const;

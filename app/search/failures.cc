@@ -30,6 +30,18 @@ bool is_worse(const AppRunResult& run, const AppRunResult& than) {
   return run.injected.size() < than.injected.size();
 }
 
+bool is_worth_shrinking(const AppRunResult& failed, bool shares_its_rule) {
+  if (failed.injected.size() <= 1) return false;
+  // The triage has reduced such a run already, and has kept all that identifies its failure.
+  if (shares_its_rule) return is_storm(failed) && failed.dropped_faults.empty();
+
+  const auto has_fix = [](const reports::CauseGroup& group) { return !group.fix.empty(); };
+  const std::span groups(failed.findings.front().groups);
+  const bool has_further_mistake =
+      !groups.empty() && std::ranges::any_of(groups.subspan(1), has_fix);
+  return failed.injected.size() > telling_faults_max || !has_further_mistake;
+}
+
 void add_failures_of(const FailedRun& run, std::uint64_t runs_so_far,
                      std::vector<DistinctFailure>& failures) {
   const auto rule_of_example = [](const DistinctFailure& one) {

@@ -24,6 +24,10 @@ struct DistinctFailure {
 /// faults is preferred, because it is easier to read.
 bool is_worse(const AppRunResult& run, const AppRunResult& than);
 
+/// The shrinker keeps only the rule and the first mistake. So it could end at another failure, if
+/// one that was found or accepted `shares_its_rule`.
+bool is_worth_shrinking(const AppRunResult& failed, bool shares_its_rule);
+
 /// Adds each failure of `run`. The worst failure comes first, and the others keep their order.
 void add_failures_of(const FailedRun& run, std::uint64_t runs_so_far,
                      std::vector<DistinctFailure>& failures);

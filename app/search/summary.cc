@@ -51,9 +51,7 @@ SearchSummary::SearchSummary(const FaultPlan& plan, std::uint64_t required_runs)
     // A shard has only some runs of a kind, so only the merged result can miss one.
     const bool is_shard = plan_.shard.count > 1;
     const bool is_planned = kind.is_combination() || is_shard || count_in(plan_.runs) > 0;
-    // The plan has that kind only if the others are left to the storms.
-    if ((plan_.has_kind(kind.category) && !plan_.has_kind(FaultCategory::storm)) ||
-        kind.is_combination())
+    if ((plan_.has_kind(kind.category) && !plan_.has_only_storms) || kind.is_combination())
       rows_[kind.category] = {std::string(kind.name),
                               std::string(kind.what),
                               std::string(kind.group),

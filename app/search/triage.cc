@@ -9,7 +9,7 @@
 namespace faultline::harness {
 namespace {
 
-constexpr std::size_t reducing_runs_max = 60;  // For one cause in one storm.
+constexpr std::size_t reducing_runs_max = 100;  // For one cause in one storm.
 
 bool has_symptom_of(const FailureId& id, std::span<const FailureId> ids) {
   return std::ranges::any_of(ids, std::bind_front(has_same_symptom, id));
@@ -41,7 +41,7 @@ class Triage {
     if (!runner_.run) return take(run);
 
     add_threads(run);
-    if (run.injected.size() > telling_faults_max && run.failing_batch.empty()) {
+    if (is_storm(run)) {
       examine_storm(run);
     } else {
       take(run);
@@ -121,7 +121,7 @@ class Triage {
         is_known = true;
         if (!id.has_cause()) explaining.insert(one.faults);
       }
-      if (is_known || (id.has_cause() && !has_symptom_of(id, known_))) {
+      if (is_known) {
         take(with_failures(storm, std::bind_front(covers, id)));
         continue;
       }
@@ -207,6 +207,10 @@ class Triage {
 };
 
 }  // namespace
+
+bool is_storm(const AppRunResult& run) {
+  return run.injected.size() > telling_faults_max && run.failing_batch.empty();
+}
 
 bool KnownFailures::may_accept(const AppRunResult& failed) const {
   return std::ranges::all_of(failed.findings, [this](const AppFinding& finding) {

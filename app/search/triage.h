@@ -6,9 +6,10 @@
 // - A run reports only one failed check. So it is repeated without that check.
 // - A storm with known causes costs no further run.
 // - If only its faults identify a known failure, the storm is repeated without those faults.
-// - If a storm has a known symptom with a new cause, or no cause, it is reduced to the faults that
-//   this needs. If a part of those has the symptom already, the others may only have changed its
-//   history. Then that part counts, and a doubt says so.
+// - If a storm has a new cause, or none, it is reduced to the faults that this needs. If a part of
+//   those has the symptom already, the others may only have changed its history. Then that part
+//   counts, and a doubt says so. A new symptom is no exception, because the storm of another
+//   worker may have the same bug with another history.
 #pragma once
 
 #include <functional>
@@ -21,6 +22,9 @@ namespace faultline::harness {
 
 /// With more faults than this, a run does not show which of them a failure needs.
 inline constexpr std::size_t telling_faults_max = 4;
+
+/// Returns whether the run has that many faults, and is not a batch.
+bool is_storm(const AppRunResult& run);
 
 struct KnownFailures {
   bool keeps_going = false;

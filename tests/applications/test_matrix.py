@@ -2,6 +2,10 @@
 which have not."""
 
 import pathlib
+import signal
+import subprocess
+import time
+from xml.etree import ElementTree
 
 import pytest
 
@@ -114,11 +118,45 @@ class Storms(WithWorker):
 
     @pytest.mark.ci
     def test_a_count_that_is_never_reset_needs_a_storm(self):
-        result = self.search(3, self.BREAKS, "counts_all_failures")
+        result = self.search(3, (*self.BREAKS, "--junit", "junit.xml"), "counts_all_failures")
         self.assertEqual(result["faults"]["storm"]["failures"], 1)
         self.assertEqual(result["failure"]["faults"], 4)
         # The storm goes on to break the connection to Redis, which is not why it has stalled.
         self.assertNotIn("never subscribed", result["text"])
+        case = ElementTree.parse(self.folder / "junit.xml").find(".//*[@name='storm']/failure")
+        self.assertEqual(case.get("message"), result["failure"]["text"])
+        self.assertEqual(result["faults"]["storm"]["cause"], result["failure"]["cause"])
+
+    @pytest.mark.nightly(every=3)
+    def test_ctrl_c_keeps_the_explanation_of_a_shrunk_storm(self):
+        command = (FAULTLINE, "app", *PRINTS, *PAYS, "--faults", "lost-response,storm")
+        command += (
+            "--records",
+            "48",
+            "--settle",
+            "3m",
+            "--",
+            PYTHON,
+            SCRIPT,
+            "counts_all_failures",
+        )
+        with subprocess.Popen(
+            command, cwd=self.folder, stdout=subprocess.PIPE, text=True
+        ) as search:
+            self.addCleanup(search.kill)
+            while search.poll() is None and not any(self.folder.rglob("report.html")):
+                time.sleep(0.01)
+            # The last replay is under way. It takes too long, as that of a slow program would.
+            for number in (signal.SIGINT, signal.SIGALRM):
+                time.sleep(0.05)
+                search.send_signal(number)
+            output, _ = search.communicate()
+        self.assertIn("Shrunk from seed", output)
+
+    @pytest.mark.ci
+    def test_chosen_storms_need_a_run(self):
+        options = (*PRINTS, "--faults", "kill,storm", "--runs", 1)
+        self.assertEqual(self.search(6, options, "gives_up_waiting")["untried"], ["storm"])
 
     @pytest.mark.nightly(every=3)
     def test_a_program_may_give_up_and_exit(self):

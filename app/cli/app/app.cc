@@ -184,6 +184,7 @@ class AppTest {
     if (part == 0) print_verdict(to, result_);
     if (part > 0) fmt::print(to, "{}", failure_ending(to, result_.failures[part - 1], result_));
     fmt::print(to, "{}", failure_heading(part, result_));
+    if (part < result_.failures.size()) fmt::print(to, "{}", result_.failures[part].held_text);
   }
 
   void print_rest(std::FILE* to) const {
@@ -254,10 +255,8 @@ class AppTest {
          ++index) {
       ReportedFailure& failure = result_.failures[index];
       // All that is printed about a storm comes from its shrunk run.
-      const bool is_storm = failure.example.result.failing_batch.empty() &&
-                            failure.example.result.injected.size() > harness::telling_faults_max;
+      const bool is_storm = harness::is_storm(failure.example.result);
       const auto print_heading = [this] { print_part(text_file(), parts_printed_++); };
-      std::string held;
       if (is_storm)
         fmt::print(stderr, "progress: shrinking a failed storm: {}\n", failure.finding.impact);
       if (!is_storm) checkpoint(print_heading);
@@ -265,11 +264,11 @@ class AppTest {
           failure, result_,
           {folder_->path_of_failure(index), [this] { return interruption_.requested(); },
            [&](const std::string& text) {
-             if (is_storm) held += text;
+             if (is_storm) failure.held_text += text;
              print(is_storm ? "" : text);
            }});
+      print("");
       if (is_storm) checkpoint(print_heading);
-      print(held);
       checkpoint([&] {
         const Result<> kept =
             result_.failures[index].report ? folder_->keep_new_report() : Result<>();
@@ -364,7 +363,11 @@ class AppTest {
     harness::FaultPlan plan = plan_faults(settings, result_.irregular, categories);
     if (options_.faults.empty()) drop_kinds_without_subject(plan);
     if (wants_only_storms(options_)) plan.keep_only_storms();
-    if (std::ranges::count(options_.skipped_faults, "storm") > 0) plan.storms = 0;
+    if (std::ranges::count(options_.skipped_faults, "storm") > 0) {
+      plan.storms = 0;
+    } else if (std::ranges::count(options_.faults, "storm") > 0) {
+      plan.categories.push_back(harness::FaultCategory::storm);
+    }
     return plan;
   }
 

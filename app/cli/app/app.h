@@ -48,7 +48,7 @@ struct AppOptions {
   std::vector<harness::AcceptedFailure> accepted;
   std::string shard;   // I/N, or empty.
   bool merge = false;  // If set, the command's words are the JSON files of shards.
-  /// Without these two, all required runs are made, however long they take, and a few more.
+  /// Without these two, all required runs are made, however long they take, then pairs and storms.
   std::optional<std::int64_t> budget_ns;
   std::optional<std::uint64_t> runs;
   unsigned jobs = 1;

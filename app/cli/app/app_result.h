@@ -24,6 +24,7 @@ struct ReportedFailure : harness::DistinctFailure {
   std::string scenario_file{};    // It replays the failure until there is a report.
   std::optional<harness::Failure> report{};
   bool has_printed_fix = false;
+  std::string held_text{};  // A storm's explanation waits for the heading of its shrunk run.
 };
 
 struct AppResult {

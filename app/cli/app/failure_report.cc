@@ -67,19 +67,6 @@ class FailureReporter {
            std::ranges::count_if(result_.failures, has_rule) > 1;
   }
 
-  bool is_worth_shrinking() const {
-    if (setting_.is_interrupted() || run_.result.injected.size() <= 1) return false;
-    // The shrinker keeps only the rule and the first mistake.
-    const bool is_reduced_stall = failure_.finding.rule == harness::program_rules::stalled &&
-                                  !run_.result.dropped_faults.empty();
-    if (shares_its_rule() && (is_reduced_stall || !run_.result.failing_batch.empty())) return false;
-    const auto has_fix = [](const reports::CauseGroup& group) { return !group.fix.empty(); };
-    const std::span groups(failure_.finding.groups);
-    const bool has_further_mistake =
-        !groups.empty() && std::ranges::any_of(groups.subspan(1), has_fix);
-    return has_many_faults() || !(has_further_mistake || shares_its_rule());
-  }
-
   void take_least_load() {
     const std::int64_t clients = result_.prepared->baselines.front().trace.system->clients_started;
     const std::int64_t load =
@@ -99,7 +86,9 @@ class FailureReporter {
 
   Result<harness::Failure> investigated(harness::Failure& found, const harness::Scenario& sampled) {
     using enum harness::InvestigateOptions::Shrinking;
-    harness::InvestigateOptions how{.shrinking = is_worth_shrinking() ? to_the_end : none,
+    const bool shrinks =
+        !setting_.is_interrupted() && is_worth_shrinking(run_.result, shares_its_rule());
+    harness::InvestigateOptions how{.shrinking = shrinks ? to_the_end : none,
                                     .out = setting_.folder,
                                     .jobs = result_.options.jobs,
                                     .max_tries = 1};
@@ -154,9 +143,20 @@ class FailureReporter {
     if (same == run.findings.end()) return;
 
     failure_.finding = *same;
+    if (is_storm(failure_.example.result)) show_in_row(run.counts);
     if (was_triaged() || !has_many_faults()) return;
     failure_.ids = run.failure_ids();
     complete_ids();
+  }
+
+  /// The row of a storm is also its case in JUnit, which CI shows in place of the text.
+  void show_in_row(const harness::RecordCounts& counts) {
+    const std::string as_found = failure_.example.result.findings.front().text();
+    for (harness::KindResult& kind : result_.search.kinds) {
+      if (!kind.example || kind.example->findings.front().text() != as_found) continue;
+      kind.example->findings.front() = failure_.finding;
+      kind.example->counts = counts;
+    }
   }
 
   const ReportSetting& setting_;

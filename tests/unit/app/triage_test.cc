@@ -2,6 +2,7 @@
 #include "app/search/triage.h"
 
 #include "app/project/accept_tables.h"
+#include "app/search/failures.h"
 #include "app/system.h"
 #include "catch2.h"
 #include "harness/scenario/toml_parser.h"
@@ -128,6 +129,27 @@ TEST_CASE_METHOD(TriageWithoutRuns,
   };
   const AppRunResult result = with_faults(64, lost_by("known"));
   CHECK((!result.has_failed() && result.doubts.size() == 1));
+}
+
+TEST_CASE_METHOD(TriageWithoutRuns, "triage: storms with one new bug agree on its cause") {
+  shown_by = [](auto& made) {
+    if (!made.injected.contains("2")) return Ids();
+    return Ids{lost_by(made.injected.contains("9") ? "other" : "new")};
+  };
+  const AppRunResult result = with_faults(GENERATE(8u, 64u), {.rule = "program-stalled"});
+  REQUIRE(result.witnesses.size() == 1);
+  CHECK(result.witnesses.front().failure_ids().front().mistake == "new");
+}
+
+TEST_CASE_METHOD(TriageWithoutRuns, "triage: the shrinker cannot turn its run into another") {
+  shown_by = [](auto& made) {
+    return Ids{{.rule = "check-failed", .check = made.injected.size() > 5 ? "new" : "known"}};
+  };
+  const AppRunResult result = with_faults(64, {.rule = "check-failed", .check = "known"});
+  const AppRunResult& reduced = result.witnesses.at(0);
+  REQUIRE(reduced.injected.size() == 6);
+  CHECK(!is_worth_shrinking(reduced, /*shares_its_rule=*/true));
+  CHECK(is_worth_shrinking(reduced, /*shares_its_rule=*/false));
 }
 
 TEST_CASE("accept: the printed tables accept their failures, and a table needs a reason") {
