@@ -10,7 +10,7 @@ constexpr Duration liveness_interval = 50ms;
 
 ClientProcess::ClientProcess(Run& run, const Dependencies& dependencies, const ProgramNode& server,
                              std::function<void(Env&)> beside)
-    : dependencies_(dependencies), server_(server) {
+    : run_(run), dependencies_(dependencies), server_(server) {
   const auto program = [this, beside = std::move(beside)](Env& env) {
     TaskGroup fibers(env.tasks);
     fibers.spawn("beside", [&] { beside(env); });
@@ -75,6 +75,10 @@ Result<> ClientProcess::serve_with_one_process(Env& env, Listener& listener) {
     end = Error(Errc::io_error,
                 "Faultline's own client " +
                     (exit ? how_it_ended(*exit) + ": " + last_line : to_string(exit.error())));
+    // No input can come then, which would look like a stall of the program.
+    if (!exit && exit.error() == Errc::not_found && !std::exchange(has_reported_, true))
+      run_.report(
+          {.anomaly = std::string(checkers::anomaly::unexpected_error), .sentence = end->detail});
   });
 
   Result<std::unique_ptr<Stream>> stream = Error(Errc::timed_out);

@@ -37,11 +37,13 @@ class ClientProcess {
   Result<> exchange(Env& env, Stream& stream, const std::function<Result<>()>& check);
   void reply(QueueReply reply);
 
+  Run& run_;
   const Dependencies& dependencies_;
   const ProgramNode& server_;
   std::unique_ptr<sim::process::Machine> machine_;
   std::deque<std::shared_ptr<Asked>> asked_;
   Condition has_work_;
+  bool has_reported_ = false;
 };
 
 }  // namespace faultline::harness

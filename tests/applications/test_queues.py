@@ -1,11 +1,15 @@
 """Tests `faultline app` with Redis and NATS as its queues, from the outside. RabbitMQ and the
 frameworks are in `./dev ecosystem`."""
 
+import json
 import pathlib
+import shutil
+import subprocess
 
 import pytest
 
-from applications.case import NO_FAILURE, PYTHON, AppCase
+from applications.case import NO_FAILURE, PYTHON, AppCase, await_true
+from support.program import FAULTLINE
 
 SCRIPT = pathlib.Path(__file__).resolve().with_name("queue_worker.py")
 WORKER = ("--records", 24, "--settle", "1m", "--", PYTHON, SCRIPT)
@@ -38,6 +42,18 @@ class Queues(AppCase):
     def test_heartbeats_do_not_keep_the_server_from_being_asked_for_gone_input(self):
         options = ("--writes", "-", "--enqueue", ENQUEUE, "--faults", "server-down", "--runs", 1)
         self.app(NO_FAILURE, *REDIS, *options, *WORKER, "list", "retries")
+
+    def test_the_program_is_not_blamed_if_our_own_client_cannot_start(self):
+        copy = pathlib.Path(shutil.copy(FAULTLINE, self.folder))
+        options = ("--json", "--jobs", 1, "--save", "saved.toml", *REDIS, "--writes", "-", *WORKER)
+        command = [copy, "app", *map(str, options)]
+        with subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE) as search:
+            self.addCleanup(search.kill)
+            await_true((self.folder / "saved.toml").exists)  # The baselines are over.
+            copy.unlink()
+            result = json.loads(search.communicate()[0])
+        self.assertEqual((search.returncode, result["verdict"]), (5, "no verdict"))
+        self.assertIn("Faultline's own client", result["failure"]["text"])
 
     def test_a_queue_mixes_with_a_topic(self):
         self.app(NO_FAILURE, *REDIS, "--writes", "out", *KILLS, *WORKER, "kafka")
