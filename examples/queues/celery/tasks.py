@@ -7,6 +7,7 @@ import os
 
 import psycopg2
 from celery import Celery, Task
+from celery.exceptions import Reject
 
 app = Celery("tasks", broker=os.environ.get("AMQP_URL") or os.environ["REDIS_URL"])
 app.conf.update(
@@ -26,6 +27,13 @@ class DatabaseTask(Task):
         if self.connection is None or self.connection.closed:
             self.connection = psycopg2.connect(os.environ["DATABASE_URL"])
         return self.connection
+
+    def retry(self, *args, **kwargs):
+        """If the retry cannot be published, Celery would drop the task."""
+        try:
+            return super().retry(*args, **kwargs)
+        except Reject as rejected:
+            raise Reject(rejected.reason, requeue=True) from rejected
 
 
 @app.task(
