@@ -3,11 +3,13 @@
 With FAULTY=1 it has Celery's default, which acknowledges a task before it runs.
 """
 
+import contextlib
 import os
 
 import psycopg2
 from celery import Celery, Task
 from celery.exceptions import Reject
+from celery.worker import loops
 
 app = Celery("tasks", broker=os.environ.get("AMQP_URL") or os.environ["REDIS_URL"])
 app.conf.update(
@@ -16,6 +18,15 @@ app.conf.update(
     broker_connection_max_retries=None,
     broker_transport_options={"confirm_publish": True},  # A retry publishes the task again.
 )
+
+
+def drain_one_event(connection):
+    """Celery's own version ignores a basic.cancel, after which the worker gets no more tasks."""
+    with contextlib.suppress(TimeoutError, BlockingIOError):
+        connection.drain_events(timeout=0.1)
+
+
+loops._quick_drain = drain_one_event
 
 
 class DatabaseTask(Task):
