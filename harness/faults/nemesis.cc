@@ -22,6 +22,14 @@ bool is_unlisted(FaultKind kind) {
          holds_message(kind) || is_of_operator(kind);
 }
 
+/// Returns whether the fault decides what becomes of the response to the request that it names.
+bool takes_response(const FaultSpec& fault) {
+  const bool is_once = fault.kind == FaultKind::lost_response ||
+                       fault.kind == FaultKind::late_response ||
+                       fault.kind == FaultKind::error_response;
+  return is_once && !fault.request.empty() && fault.form.empty() && fault.delay->low == Duration{};
+}
+
 void lengthen(sim::Delay& delay, Duration by) {
   delay.min += by;
   if (delay.max != Duration::max()) delay.max += by;
@@ -106,9 +114,15 @@ void Nemesis::reached(const Probe& probe, const std::string& node, std::int32_t 
     return fault.when == probe.name && (fault.request.empty() || holds_message(fault.kind) ||
                                         fault.request == deployment_.request_at(probe));
   };
+  bool is_response_taken = false;
   for (const std::size_t index : waiting_) {
     if (counts(scenario_.faults[index])) ++active_[index].probes_reached;
     if (!is_due(index)) continue;
+    // A second such fault would be recorded now, but hit the next request. So it waits for that.
+    if (takes_response(scenario_.faults[index]) && std::exchange(is_response_taken, true)) {
+      --active_[index].probes_reached;
+      continue;
+    }
     world_.schedule(after(world_.now(), scenario_.faults[index].delay->low), [this, index, node,
                                                                               subject_id] {
       const FaultSpec& fault = scenario_.faults[index];
