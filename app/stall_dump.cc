@@ -50,7 +50,11 @@ DumpedStall dump_with_any_method(const Scenario& sampled, std::uint64_t seed,
   if (aborted.has_dump()) return aborted;
   for (std::uint64_t more = 1; more <= further_stall_seeds && !hooked.has_stalled(); ++more)
     hooked = dump_with(DumpMethod::hooks, sampled, seed + more, pool);
-  return hooked;
+  if (hooked.has_dump()) return hooked;
+
+  // This comes last, because it shows only one thread.
+  DumpedStall interrupted = dump_with(DumpMethod::interrupt, sampled, seed, pool);
+  return interrupted.has_dump() ? interrupted : hooked;
 }
 
 StallDump no_stall_dump(const std::string& reason) {

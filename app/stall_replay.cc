@@ -24,6 +24,11 @@ constexpr int dump_rounds = 9;
 constexpr Duration first_dump_interval = 1s;
 constexpr Duration dump_interval_step = 100ms;
 
+int first_signal_of(DumpMethod method) {
+  if (method == DumpMethod::interrupt) return SIGINT;
+  return method == DumpMethod::hooks ? SIGPWR : SIGABRT;
+}
+
 class StallReplayer {
  public:
   explicit StallReplayer(StallReplayOptions options) : options_(options) {
@@ -71,6 +76,7 @@ class StallReplayer {
   };
 
   void prepare(sim::process::MachineOptions& machine) const {
+    if (options_.method == DumpMethod::interrupt) return;
     const bool has_hooks = options_.method == DumpMethod::hooks;
     if (has_hooks) add_dump_hooks(machine);
     machine.command.environment.emplace_back(has_hooks ? "FAULTLINE_ALL_PROMISES=1"
@@ -144,7 +150,7 @@ class StallReplayer {
 
   void begin_dumps(InstanceDumps& instance) {
     Printed& printed = printed_[instance.node];
-    printed.signal = options_.method == DumpMethod::hooks ? SIGPWR : SIGABRT;
+    printed.signal = first_signal_of(options_.method);
     printed.exits = exits_of(instance.node);
     instance.was_running = applications_->instance(instance.node)->starts() > printed.exits;
   }
@@ -152,13 +158,14 @@ class StallReplayer {
   void collect_dump(InstanceDumps& instance) {
     Printed& printed = printed_[instance.node];
     std::vector<std::string> lines = std::exchange(printed.lines, {});
+    if (printed.signal == SIGINT) lines = dump_of_interrupt(lines);
     const ThreadDump dump =
         read_thread_dump(lines, [](const std::string&, std::uint32_t) { return std::nullopt; });
     const auto has_frames = [](const auto& frames) { return !frames.empty(); };
     if (dump.has_promises || std::ranges::any_of(dump.threads, has_frames)) {
       lines.insert(lines.end(), printed.notices.begin(), printed.notices.end());
       instance.dumps.push_back(std::move(lines));
-    } else if (instance.dumps.empty()) {
+    } else if (instance.dumps.empty() && printed.signal != SIGINT) {
       printed.signal = SIGQUIT;
     }
   }

@@ -8,9 +8,12 @@ namespace faultline::harness {
 
 enum class DumpMethod : std::uint8_t {
   hooks,  // The code and the signals of run/thread_dumper.h.
-  // Python and Go also print their threads when they die of SIGABRT. That needs no code which
-  // shifts the times of the run, and works if the program takes SIGQUIT for itself.
+  // Python and Go also print their threads when they die of SIGABRT. That shifts the times of the
+  // run less, and works if the program takes SIGQUIT for itself.
   abort,
+  // Python prints its main thread when it dies of SIGINT. Until then the replay is the run itself,
+  // so this also reaches a stall that needs a race between threads.
+  interrupt,
 };
 
 struct StallReplayOptions {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <map>
@@ -30,12 +31,15 @@ struct PlacedThread {
   bool is_own() const { return std::ranges::any_of(place, &reports::StackFrame::is_own); }
 };
 
+/// Go and the JVM number the anonymous functions, so an edit elsewhere may rename them.
+bool has_name(const reports::StackFrame& frame) {
+  static const RE2 anonymous(R"(^<|\.func\d+(\.\d+)*$|\.lambda\$)");
+  return !RE2::PartialMatch(frame.function, anonymous);
+}
+
 /// A promise also has the frames that have started its function. So its entry is the outermost
 /// function with a name, and the frames beyond that are cut off.
 PlacedThread up_to_entry(PlacedThread thread) {
-  const auto has_name = [](const reports::StackFrame& one) {
-    return !one.function.starts_with('<');
-  };
   if (thread.is_promise && std::ranges::any_of(thread.place, has_name)) {
     while (!has_name(thread.place.back())) thread.place.pop_back();
   }
@@ -75,17 +79,57 @@ std::string short_name_of(const reports::StackFrame& frame) {
   return is_clear ? function : last_part(frame.file) + ":" + function;
 }
 
-StalledThread in_state(ThreadState state, const PlacedThread& thread) {
-  ThreadFrames frames = thread.place;
-  if (state == ThreadState::has_ended) std::ranges::reverse(frames);
-  const auto own = std::ranges::find_if(frames, &reports::StackFrame::is_own);
-  std::string name = short_name_of(own != frames.end() ? *own : frames.front());
-  if (state != ThreadState::has_ended && own != frames.end() && own != frames.begin())
-    name += " > " + short_name_of(frames.front());
+std::string name_of_ended(const PlacedThread& thread) {
+  const ThreadFrames& frames = thread.place;
+  const auto own =
+      std::ranges::find(frames.rbegin(), frames.rend(), true, &reports::StackFrame::is_own);
+  return short_name_of(own != frames.rend() ? *own : frames.back());
+}
 
-  frames = thread.place;
+/// Two bugs may wait in one helper. So the name also has those of the user's callers
+/// in which no thread of `baseline` is.
+std::string name_of_waiting(const PlacedThread& thread, std::span<const PlacedThread> baseline) {
+  const ThreadFrames& frames = thread.place;
+  const auto own = std::ranges::find_if(frames, &reports::StackFrame::is_own);
+  std::vector<std::string> names{short_name_of(frames.front())};
+  for (auto frame = own; frame != frames.end(); ++frame) {
+    const auto is_in_it = [&](const PlacedThread& one) { return one.is_in(*frame); };
+    const bool is_usual = baseline.empty() || std::ranges::any_of(baseline, is_in_it);
+    if (frame != own && (is_usual || !frame->is_own || !has_name(*frame))) continue;
+    // The depth of a recursion depends on the faults.
+    const std::string name = short_name_of(*frame);
+    if (std::ranges::count(names, name) == 0) names.push_back(name);
+  }
+  return fmt::format("{}", fmt::join(names.rbegin(), names.rend(), " > "));
+}
+
+StalledThread in_state(ThreadState state, const PlacedThread& thread, const std::string& name) {
+  ThreadFrames frames = thread.place;
   if (thread.called) frames.insert(frames.begin(), *thread.called);
   return {state, frames, name, thread.is_own(), thread.is_promise};
+}
+
+/// Returns StalledThread::part for the names of the threads that are at unusual places. Chance
+/// decides at which of its places a dump finds a loop, so those count together, by their entry.
+std::map<std::string, std::string> parts_by_name(std::span<const PlacedThread> unusual,
+                                                 std::span<const PlacedThread> baseline,
+                                                 std::size_t dumps) {
+  std::map<std::string, std::set<std::size_t>> dumps_with_name;
+  for (const PlacedThread& thread : unusual)
+    dumps_with_name[name_of_waiting(thread, baseline)].insert(thread.dump);
+
+  std::map<std::string, std::string> parts;
+  std::map<std::string, std::set<std::size_t>> dumps_with_part;
+  for (const PlacedThread& thread : unusual) {
+    const std::string name = name_of_waiting(thread, baseline);
+    const bool is_constant = dumps_with_name.at(name).size() == dumps;
+    const std::string loop = "a loop of " + short_name_of(up_to_entry(thread).place.back());
+    const auto part = parts.try_emplace(name, is_constant ? name : loop).first;
+    dumps_with_part[part->second].insert(thread.dump);
+  }
+  std::erase_if(
+      parts, [&](const auto& one) { return 2 * dumps_with_part.at(one.second).size() <= dumps; });
+  return parts;
 }
 
 /// Returns for each dump how many of its threads are in that function.
@@ -131,6 +175,11 @@ std::vector<StalledThread> compare_threads(std::span<const ThreadDump> stalled,
   for (const PlacedThread& thread : before) usual_places.insert(lines_of_place(thread.place));
   std::map<std::string, std::set<std::size_t>> dumps_with;
   for (const PlacedThread& one : now) dumps_with[lines_of_place(one.place)].insert(one.dump);
+  std::vector<PlacedThread> unusual = now;
+  std::erase_if(unusual, [&](const PlacedThread& one) {
+    return usual_places.contains(lines_of_place(one.place));
+  });
+  const std::map<std::string, std::string> parts = parts_by_name(unusual, before, stalled.size());
 
   std::vector<StalledThread> found;
   std::map<ThreadState, std::vector<PlacedThread>> added;
@@ -141,15 +190,24 @@ std::vector<StalledThread> compare_threads(std::span<const ThreadDump> stalled,
     };
     if (thread.is_promise && std::ranges::any_of(added[state], covers)) return;
     added[state].push_back(thread);
-    found.emplace_back(in_state(state, thread)).has_baseline = !usual.empty();
+
+    const bool has_ended = state == ThreadState::has_ended;
+    StalledThread& one = found.emplace_back(in_state(
+        state, thread, has_ended ? name_of_ended(thread) : name_of_waiting(thread, before)));
+    one.has_baseline = !usual.empty();
+    if (has_ended) {
+      one.part = "the end of " + one.name;
+    } else if (state != ThreadState::waits_as_usual && parts.contains(one.name)) {
+      one.part = parts.at(one.name);
+    }
   };
 
   for (const PlacedThread& thread : now) {
     const auto place = dumps_with.extract(lines_of_place(thread.place));
     if (place.empty()) continue;
     const bool is_steady = 2 * place.mapped().size() > stalled.size();
-    const ThreadState unusual = is_steady ? ThreadState::waits_elsewhere : ThreadState::passes;
-    add(usual_places.contains(place.key()) ? ThreadState::waits_as_usual : unusual, thread);
+    const ThreadState differing = is_steady ? ThreadState::waits_elsewhere : ThreadState::passes;
+    add(usual_places.contains(place.key()) ? ThreadState::waits_as_usual : differing, thread);
   }
 
   std::set<std::pair<std::string, std::string>> entries;
@@ -185,15 +243,19 @@ std::vector<reports::StackTrace> stacks_of_stall(std::vector<StalledThread> thre
 }
 
 std::string signature_of_stall(std::vector<StalledThread> threads) {
-  std::erase_if(threads, std::not_fn(differs_steadily));
+  std::erase_if(threads, [](const StalledThread& one) { return one.part.empty(); });
   // Once the user's code is stuck, the state of its libraries depends on the faults that followed.
   prefer_threads(threads, &StalledThread::is_own);
 
+  std::map<std::pair<std::string, std::string>, std::set<std::string>> names;
+  for (const StalledThread& thread : threads) {
+    const std::string verb = thread.state == ThreadState::has_ended ? "ended:" : "waits in";
+    const std::string subject = thread.application.empty() ? "" : thread.application + " ";
+    names[{subject + verb, thread.part}].insert(thread.name);
+  }
   std::set<std::string> parts;
-  for (const StalledThread& thread : threads)
-    parts.insert(fmt::format("{}{}{} {}", thread.application, thread.application.empty() ? "" : " ",
-                             thread.state == ThreadState::has_ended ? "ended:" : "waits in",
-                             thread.name));
+  for (const auto& [key, of_part] : names)
+    parts.insert(fmt::format("{} {}", key.first, fmt::join(of_part, " | ")));
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 

@@ -24,6 +24,9 @@ struct StalledThread {
   bool is_own = false;  // Whether any frame is the user's.
   bool is_promise = false;
   bool has_baseline = true;
+  /// Threads with the same text are one part of the signature: the places of one loop, or a thread
+  /// that does not move. It is empty if the thread is not known to differ for good.
+  std::string part{};
   std::string application{};  // Only a test with several applications sets it.
 };
 
@@ -35,7 +38,7 @@ std::vector<StalledThread> compare_threads(std::span<const ThreadDump> stalled,
 /// the user's threads wait.
 std::vector<reports::StackTrace> stacks_of_stall(std::vector<StalledThread> threads);
 
-/// See StallDump::stall_signature.
+/// See StallDump::stall_signature. The places of one loop are joined, as in "waits in poll | rest".
 std::string signature_of_stall(std::vector<StalledThread> threads);
 
 }  // namespace faultline::harness

@@ -104,6 +104,22 @@ ThreadDump read_thread_dump(std::span<const std::string> lines, const FindSource
   return dump;
 }
 
+std::vector<std::string> dump_of_interrupt(std::span<const std::string> lines) {
+  static const RE2 frame(R"re((  File ".*", line \d+),( in .*))re");
+  std::vector<std::string> dump;  // A traceback has its outermost frame first.
+  for (const std::string& line : lines) {
+    if (line.starts_with("Traceback (")) dump.clear();
+    if (std::string place, function; RE2::FullMatch(line, frame, &place, &function))
+      dump.push_back(place + function);
+    if (line != "KeyboardInterrupt" || dump.empty()) continue;
+
+    dump.emplace_back("Thread of the interrupt:");
+    std::ranges::reverse(dump);
+    return dump;
+  }
+  return {};
+}
+
 bool is_of_runtime(const reports::StackFrame& frame, const ThreadDump& dump) {
   static const RE2 wrapper(R"(\.(gowrap|deferwrap)\d+$)");
   static const RE2 standard(R"(^(javax?|jdk|sun|com/sun|kotlin|scala)/|^<frozen |/python\d\.\d+/)");

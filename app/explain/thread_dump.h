@@ -34,6 +34,10 @@ bool is_installed(const std::string& file);
 /// does not say that other code runs under that name.
 ThreadDump read_thread_dump(std::span<const std::string> lines, const FindSource& find_source);
 
+/// Returns the traceback of Python's KeyboardInterrupt as the lines of a dump with one thread, or
+/// no line if `lines` has none.
+std::vector<std::string> dump_of_interrupt(std::span<const std::string> lines);
+
 /// Returns whether a frame of `dump` belongs to the language's standard library or its compiler.
 bool is_of_runtime(const reports::StackFrame& frame, const ThreadDump& dump);
 

@@ -43,7 +43,7 @@ bool has_same_symptom(const FailureId& one, const FailureId& other);
 bool has_same_cause(const FailureId& one, const FailureId& other);
 /// Returns whether one report is enough for both, as for one mistake with two symptoms.
 bool is_same_failure(const FailureId& one, const FailureId& other);
-/// Returns the text that is_same_failure() compares.
+/// Returns a text for the failure. Two ids with the same text are the same failure.
 std::string failure_key(const FailureId& id);
 /// Returns whether accepting `known` accepts `seen`. An empty output of `known` stands for all.
 bool covers(const FailureId& known, const FailureId& seen);

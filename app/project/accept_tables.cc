@@ -7,6 +7,7 @@
 
 #include "app/explain/rules.h"
 #include "base/text.h"
+#include "harness/faults/fault_kind.h"
 #include "harness/scenario/problems.h"
 
 namespace faultline::harness {
@@ -17,6 +18,17 @@ constexpr std::pair<std::string_view, std::string FailureId::*> keys_of_failure[
     {"check", &FailureId::check},     {"assertion", &FailureId::assertion},
     {"mistake", &FailureId::mistake}, {"threads", &FailureId::threads},
     {"history", &FailureId::history}};
+
+void check_fault_kinds(const Node& item, std::vector<Problem>& problems) {
+  std::vector<std::string_view> known;
+  for (const FaultInfo& info : fault_infos()) known.push_back(info.name);
+  std::vector<std::string_view> kinds = list_items(item.text, "+");
+  if (kinds.empty()) kinds.push_back(item.text);
+  for (const std::string_view kind : kinds) {
+    if (std::ranges::count(known, kind) == 0)
+      problems.push_back({item.at, "faults", unknown_word("fault", kind, known)});
+  }
+}
 
 void check_accept_entry(const Node::Entry& entry, std::vector<Problem>& problems) {
   std::vector<std::string_view> keys{"reason", "outputs", "faults"};
@@ -31,8 +43,11 @@ void check_accept_entry(const Node::Entry& entry, std::vector<Problem>& problems
   if (std::ranges::count(keys, entry.key) == 0) {
     problems.push_back({entry.at, "accept", unknown_word("key", entry.key, keys)});
   } else if (entry.key == "outputs" || entry.key == "faults") {
-    if (value.items.empty() || !std::ranges::all_of(value.items, is_text))
+    if (value.items.empty() || !std::ranges::all_of(value.items, is_text)) {
       problems.push_back({value.at, entry.key, "expected a list of one or more texts"});
+    } else if (entry.key == "faults") {
+      for (const Node& item : value.items) check_fault_kinds(item, problems);
+    }
   } else if (!is_text(value)) {
     problems.push_back({value.at, entry.key, "expected a text that is not empty"});
   } else if (entry.key == "rule" && std::ranges::count(rules, value.text) == 0) {

@@ -90,6 +90,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     std::vector<std::string> lines{"Thread 1"};
     std::istringstream stream(half);
     for (std::string line; std::getline(stream, line);) lines.push_back(line);
+    (void)harness::dump_of_interrupt(lines);
     dumps.push_back(harness::read_thread_dump(lines, [](auto&, auto) { return std::nullopt; }));
   }
   const auto threads = harness::compare_threads({&dumps[0], 1}, {&dumps[1], 1});

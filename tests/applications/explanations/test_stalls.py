@@ -101,7 +101,9 @@ class WithStall(InProject):
 class Quick(WithStall):
     def test_python_without_its_site_module(self):
         self.write("app.py", IN_PYTHON)
-        result = self.stall_of("ended: watch; waits in take_permit", PYTHON, "-S", "app.py")
+        result = self.stall_of(
+            "ended: watch; waits in do_POST > take_permit", PYTHON, "-S", "app.py"
+        )
         line = "app.py:4 in take_permit: permit.acquire()"
         self.assertIn(line, result["failure"]["threads"][0]["frames"])
         self.assertIn(line, result["text"])
@@ -112,7 +114,12 @@ class Quick(WithStall):
 class Slow(WithStall):
     def test_a_stall_that_the_hook_would_hide(self):
         self.write("app.py", IN_PYTHON.replace("300", '300 or "faultline_dumper" in sys.modules'))
-        self.stall_of("ended: watch; waits in take_permit", PYTHON, "app.py")
+        self.stall_of("ended: watch; waits in do_POST > take_permit", PYTHON, "app.py")
+
+    def test_a_stall_that_any_change_of_the_run_would_hide(self):
+        is_changed = '"faultline_dumper" in sys.modules or "faulthandler" in sys.modules'
+        self.write("app.py", IN_PYTHON.replace("300", "300 or " + is_changed))
+        self.stall_of("waits in do_POST > take_permit", PYTHON, "app.py")
 
     def test_the_dumps_of_several_processes_are_not_mixed(self):
         children = """
@@ -122,7 +129,7 @@ class Slow(WithStall):
     for _ in range(3):
         os.fork() or rest(9)"""
         self.write("app.py", children + IN_PYTHON)
-        result = self.stall_of("ended: watch; waits in take_permit", PYTHON, "app.py")
+        result = self.stall_of("ended: watch; waits in do_POST > take_permit", PYTHON, "app.py")
         self.assertEqual(len(result["failure"]["threads"]), 2, result["text"])
 
     @pytest.mark.needs("go")

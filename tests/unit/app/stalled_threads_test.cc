@@ -74,6 +74,45 @@ TEST_CASE("stalled threads: a thread that polls differs only where the baseline 
   CHECK(stacks_of_stall(rarely)[0].frames.at(0).line == 3);
 }
 
+TEST_CASE("stalled threads: the places of a loop count together") {
+  const auto signature_of_loop = [](const std::vector<std::string>& places) {
+    std::vector<ThreadDump> dumps;
+    for (const std::string& place : places) dumps.push_back(written_threads({place, "app beat 1"}));
+    return signature_of_stall(compare_threads(
+        dumps, std::vector{written_threads({"lib poll 3 app main 9", "app beat 1"})}));
+  };
+  CHECK(signature_of_loop({"app retry 1 app main 5", "app retry 2 app main 5",
+                           "app retry 3 app main 5"}) == "waits in retry");
+
+  const std::string asks = "app ask 1 app main 5";
+  const std::string rests = "app rest 2 app main 6";
+  CHECK(signature_of_loop({asks, rests, asks}) == "waits in ask | rest");
+  CHECK(signature_of_loop({rests, rests, asks}) == "waits in ask | rest");
+  CHECK(signature_between({asks, rests}, {"app main 9"}) == "waits in ask; waits in rest");
+}
+
+TEST_CASE("stalled threads: the callers tell two waits in one helper apart") {
+  const std::vector<std::string> idle{"lib poll 3 app work 7 app main 9"};
+  CHECK(signature_between({"app park 1 app on_error 2 app work 8 app main 9"}, idle) ==
+        "waits in on_error > park");
+  CHECK(signature_between({"app park 1 app retry 3 app retry 4 app <lambda> 5 app main 9"}, idle) ==
+        "waits in retry > park");
+  CHECK(signature_between({"app park 1 app work 8 app on_error 2 app main 9"}, idle) ==
+        "waits in on_error > park");
+}
+
+TEST_CASE("stalled threads: only the traceback of the interrupt counts as a dump") {
+  std::vector<std::string> lines{"Traceback (most recent call last):",
+                                 R"(  File "app.py", line 2, in logged)", "OSError: reset"};
+  CHECK(dump_of_interrupt(lines).empty());
+
+  lines.insert(lines.end(), {lines.front(), R"(  File "app.py", line 9, in main)", "    take()",
+                             R"(  File "app.py", line 4, in take)", "KeyboardInterrupt"});
+  const ThreadDump dump = dump_with_app_sources(dump_of_interrupt(lines));
+  REQUIRE((dump.threads.size() == 1 && dump.threads[0].size() == 2));
+  CHECK(dump.threads[0].front().function == "take");
+}
+
 TEST_CASE("stalled threads: a chain of awaits is one place") {
   const std::vector stalled{written_threads(
       {"app main 8", "app take 4 app main 8", "app take 3 app main 8"}, "Thread of a promise:")};

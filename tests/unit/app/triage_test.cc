@@ -80,6 +80,19 @@ TEST_CASE_METHOD(TriageWithoutRuns, "triage: its threads identify a stall") {
         RunResult::Outcome::liveness);
 }
 
+TEST_CASE("triage: two stalls are one if the dumps have only missed some places of a loop") {
+  const auto stall = [](const char* threads) {
+    return FailureId{.rule = "program-stalled", .threads = threads};
+  };
+  const FailureId loop = stall("waits in ask | rest");
+  CHECK(covers(stall("ended: beat; waits in ask | rest"), stall("ended: beat; waits in rest")));
+  CHECK(is_same_failure(stall("waits in rest"), loop));
+  CHECK(!covers(stall("waits in rest"), loop));
+  for (const char* other : {"waits in poll | rest", "waits in ask; waits in rest", "",
+                            "ended: beat; waits in rest", "billing waits in rest"})
+    CHECK(!is_same_failure(loop, stall(other)));
+}
+
 TEST_CASE_METHOD(TriageWithoutRuns, "triage: a new stall is not reduced to an accepted one") {
   shown_by = [](auto& made) {
     const bool stalls = made.injected.contains("2") || made.injected.contains("40");
@@ -165,6 +178,7 @@ TEST_CASE("accept: the printed tables accept their failures, and a table needs a
   CHECK(!covers(tables[1].ids[0], lost_by("", {"kill"})));
 
   read(GENERATE("accept = [{ rule = 'output-lost' }]", "accept = [{ reason = 'a', rule = 'lost' }]",
+                "accept = [{ reason = 'a', rule = 'output-lost', faults = ['lost-response'] }]",
                 "accept = 'all'"));
   CHECK(problems.size() == 1);
 }
