@@ -34,6 +34,9 @@ std::span<const CauseRow> cause_table() {
       {loss, "library-failed-write", "violated failed", of_library, "{0}"},
       {loss, "publish-not-sent", "failed+last+publish+one_way committed", unconfirmed,
        "it published {it} without asking for a confirm, and the message never reached {s0}"},
+      {loss, "offset-reused", "skipped+final+last+other_value", none,
+       "an unclean election gave {it} the offset of a record that the program had already fetched, "
+       "and it did not fetch that offset again"},
       {loss, "no-offset", "skipped+final", starts_at_end,
        "it had no committed offset, started at the end of its input, and skipped {it}"},
       {loss, "deleted-unread", "committed+final+blind*", deletes_unread,
@@ -253,7 +256,7 @@ std::span<const CauseRow> cause_table() {
       {stall, "never-acknowledged", "received+holding-reclaims-untouched", never_acknowledged,
        "it {0}, and never acknowledged it"},
       {stall, "still-held", "any+holding", none, "it {0}, and no process has acknowledged it"},
-      {stall, "request-failed", "refused+request", none, "its last request {0}{last_line}"},
+      {stall, "request-failed", "refused+request", none, "its last input {0}{last_line}"},
       {stall, "left-group", "left =left", slow_poll, "it left its group {n0} while it ran"},
       {stall, "library-no-offsets", "violated", of_library, "{0}"},
       {stall, "commit-retried", "evicted =evicted-reassigned* =evicted+last-reassigned",

@@ -103,7 +103,7 @@ using RequestId = const void*;
 struct Step {
   enum class Action : std::uint8_t {
     received,   // A process has fetched the input, or the input has arrived as a request.
-    skipped,    // A process without a committed offset has begun behind the input.
+    skipped,    // A process has begun behind the input, or had passed its offset before it came.
     committed,  // The input was acknowledged, or its request or its record was confirmed.
     returned,   // The input has gone back to its queue.
     dropped,    // The queue no longer has the input, although no process has acknowledged it.

@@ -76,3 +76,9 @@ class Slow(Timing):
     def test_an_unclean_election_gives_old_offsets_to_new_records(self):
         options = (*PRINTS, "--faults", "broker-down", "--fatal-faults", "--runs", 6)
         self.tell_apart("skips_old_offsets", "never reached", *options)
+
+    def test_a_record_at_a_reused_offset_is_not_taken_for_an_early_commit(self):
+        options = (*PRINTS, "--faults", "broker-down", "--fatal-faults", "--runs", 6)
+        failure = self.search(1, "ignores_epochs", "faulty", *options)["failure"]
+        self.assertIn("an unclean election gave", failure["cause"])
+        self.assertFalse(failure.get("mistake"))

@@ -122,4 +122,23 @@ def skips_old_offsets():
                 print(record.value().decode())
 
 
+def ignores_epochs():
+    """Debian's kafka-python is from before KIP-320."""
+    import kafka
+
+    settings = {"auto_offset_reset": "none", "enable_auto_commit": False, "group_id": "g"}
+    consumer = kafka.KafkaConsumer("in", **settings)
+    while True:
+        try:
+            for records in (found := consumer.poll(500)).values():
+                print(*(record.value.decode() for record in records), sep="\n", flush=True)
+            if found:
+                consumer.commit()
+        except kafka.consumer.fetcher.NoOffsetForPartitionError:
+            for partition in consumer.assignment():
+                consumer.seek(partition, consumer.committed(partition) or 0)
+        except kafka.errors.OffsetOutOfRangeError:
+            time.sleep(1)  # Until the log has grown to its position.
+
+
 globals()[sys.argv[1]]()

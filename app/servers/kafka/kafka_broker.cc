@@ -188,6 +188,8 @@ class KafkaClient final : public BrokerClient {
       FedRecord& record = trace_.inputs().input[index];
       if (std::exchange(record.is_truncated, true)) continue;
       offsets_.read_anew();
+      wire_->truncations.try_emplace({record.receipt.queue, record.receipt.position},
+                                     cluster_.run.world.now());
 
       const auto has_it = [&](const OffsetSpan& span) {
         return span.partition == record.receipt.queue && span.end > record.receipt.position;

@@ -95,10 +95,16 @@ class KafkaSteps {
       if (exchange.api == ApiKey::produce) add_send(exchange);
       if (exchange.api == ApiKey::end_txn) add_end_of_transaction(exchange);
       const OffsetSpan* span = source_ == nullptr ? nullptr : span_past(exchange, *source_);
-      if (span != nullptr && exchange.api == ApiKey::fetch && exchange.is_acknowledged())
-        add_fetch(exchange);
-      if (span != nullptr && exchange.is_commit()) add_commit(exchange, *span);
-      if (span != nullptr && exchange.api == ApiKey::delete_records) add_deletion(exchange, *span);
+      if (span == nullptr) continue;
+
+      const bool is_fetch = exchange.api == ApiKey::fetch && exchange.is_acknowledged();
+      if (concerns_truncated_record(exchange)) {
+        if (is_fetch) add_fetch_of_truncated(exchange);
+        continue;
+      }
+      if (is_fetch) add_fetch(exchange);
+      if (exchange.is_commit()) add_commit(exchange, *span);
+      if (exchange.api == ApiKey::delete_records) add_deletion(exchange, *span);
     }
 
     for (const OffsetReset& reset : wire_.resets) {
@@ -129,6 +135,19 @@ class KafkaSteps {
     }
     last_fetch_ = &fetch;
     is_committed_ = false;
+  }
+
+  /// An unclean election may have given the input the offset of a record that the brokers lost.
+  bool concerns_truncated_record(const Exchange& exchange) const {
+    const auto found = wire_.truncations.find({source_->receipt.queue, source_->receipt.position});
+    return found != wire_.truncations.end() && !source_->is_truncated &&
+           exchange.responded.value_or(exchange.sent) < std::min(found->second, source_->written);
+  }
+
+  void add_fetch_of_truncated(const Exchange& fetch) {
+    Step& step = steps_.emplace_back(step_of(
+        Action::skipped, fetch, "fetched an older record at its offset", {Trait::other_value}));
+    step.at = *fetch.responded;
   }
 
   bool has_changed_group(std::size_t first, std::size_t second) const {

@@ -182,6 +182,8 @@ class WireLog final : public ServerLog {
   std::set<std::string> missing_topics;  // The last Metadata for each of them had an error.
   std::vector<Rewind> rewinds;
   std::vector<OffsetReset> resets;
+  /// When the input at a partition and an offset was first seen to be truncated.
+  std::map<std::pair<std::string, std::int64_t>, Time> truncations;
   std::map<protocol::ApiKey, RequestTraits> traits;  // The traits of the last request of each kind.
   /// The groups for which each process has committed. The key is an index into
   /// ProcessTrace::starts.

@@ -33,6 +33,7 @@ constexpr RowTest row_tests[] = {
     {"library-failed-write", "violated received failed", "violated received committed"},
     {"publish-not-sent", "received failed+publish+one_way committed",
      "received failed+publish committed"},
+    {"offset-reused", "skipped+other_value committed ended", "skipped+other_value skipped"},
     {"no-offset", "skipped", "skipped ~received ended"},
     {"deleted-unread", "committed+blind", "received committed"},
     {"outage-after-commit", "received committed+offset outage / received committed written",
