@@ -36,7 +36,11 @@ void add_printed_lines(TraceView<const ProcessTrace, const OutputTrace> trace,
     for (const Step& step : steps) {
       if (step.action == Action::received && step.at <= at) printed.start = step.start;
     }
-    steps.push_back(printed);
+    // A request of the same instant reaches its server after the line is out.
+    const auto is_ack_then = [&](const Step& one) {
+      return one.action == Action::committed && one.at == at;
+    };
+    steps.insert(std::ranges::find_if(steps, is_ack_then), printed);
   }
 }
 

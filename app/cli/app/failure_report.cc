@@ -32,6 +32,9 @@ class FailureReporter {
                            .rule = failure_.finding.rule,
                            .program = result_.options.program,
                            .matrix = result_.search.matrix};
+    if (const std::size_t dropped = run_.result.dropped_faults.size(); dropped > 0)
+      found.origin =
+          fmt::format("Reduced from a storm with {} more.", count_text(dropped, "fault"));
     const Result<harness::Failure> known = investigated(found, sampled);
 
     // Errc::not_found means that the same seed gave another verdict, or that the simulator crashed
@@ -95,7 +98,7 @@ class FailureReporter {
     const auto deadline = std::chrono::steady_clock::now() + app_shrinking_time;
     how.is_out_of_time = [&] { return std::chrono::steady_clock::now() > deadline; };
     how.on_chain = [this](const harness::Failure& so_far) {
-      setting_.print("\n" + (so_far.shrunk ? so_far.origin + "\n" : "") +
+      setting_.print("\n" + (so_far.origin.empty() ? "" : so_far.origin + "\n") +
                      reports::causes_text(so_far.explanation));
     };
     how.on_stack_trace = [this](const harness::Failure& so_far) {
