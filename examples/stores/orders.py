@@ -8,6 +8,8 @@ consumer = Consumer(
         "group.id": "store",
         "auto.offset.reset": "earliest",
         "enable.auto.commit": False,
+        # librdkafka 2.16 can stop for good when it drops all brokers to bootstrap again.
+        "metadata.recovery.strategy": "none",
     }
 )
 consumer.subscribe(["orders"])
