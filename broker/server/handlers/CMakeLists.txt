@@ -1,5 +1,5 @@
 faultline_component(handlers
-  SUBFOLDERS . sessions settings share transactions quotas
-  WARM a*.cc create*.cc de*.cc find*.cc init*.cc list*.cc metadata.cc offset*.cc update*.cc
+  SUBFOLDERS . admin sessions settings share transactions quotas
+  WARM admin/*.cc find*.cc init*.cc list*.cc metadata.cc offset*.cc authorization.cc
     quotas/*.cc settings/*.cc share/*.cc transactions/*.cc
   DEPS node client quota fetch_cache)

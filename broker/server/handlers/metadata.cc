@@ -12,7 +12,7 @@
 
 #include "broker/client/error.h"
 #include "broker/metadata/topic_name.h"
-#include "broker/server/handlers/admin_log.h"
+#include "broker/server/handlers/admin/admin_log.h"
 #include "broker/server/handlers/authorization.h"
 #include "broker/server/handlers/authorized_operations.h"
 #include "broker/server/handlers/cluster_view.h"

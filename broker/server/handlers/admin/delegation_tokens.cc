@@ -1,4 +1,4 @@
-#include "broker/server/handlers/delegation_tokens.h"
+#include "broker/server/handlers/admin/delegation_tokens.h"
 
 #include "broker/server/handlers/authorization.h"
 

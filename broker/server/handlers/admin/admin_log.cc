@@ -1,4 +1,4 @@
-#include "broker/server/handlers/admin_log.h"
+#include "broker/server/handlers/admin/admin_log.h"
 
 #include <fmt/format.h>
 
