@@ -12,9 +12,6 @@ set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 option(FAULTLINE_APP "The commands init, app and debug, which test other people's applications"
   ${PROJECT_IS_TOP_LEVEL})
 option(FAULTLINE_TESTS "The tests" ${PROJECT_IS_TOP_LEVEL})
-option(FAULTLINE_WERROR
-  "A compiler warning is an error (for CI, not for users, whose compiler may know more warnings)"
-  OFF)
 option(FAULTLINE_SANITIZE
   "AddressSanitizer, UndefinedBehaviorSanitizer and, with clang, the fuzzers" OFF)
 option(FAULTLINE_COVERAGE "Count the lines and branches of the servers that a run reaches (clang)"

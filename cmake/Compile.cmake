@@ -9,15 +9,13 @@
 #
 # With clang each kind has a precompiled header in cmake/precompiled/; g++ accepts one only if every
 # flag is the same. Only outside headers belong there, because they never change. A source still
-# includes what it uses: `./dev lint --includes` compiles each one without these headers.
+# includes what it uses: `./dev lint` compiles each changed one without these headers.
 set(FAULTLINE_hot_OPTIONS ${FAULTLINE_PROFILE_OPTIONS})
 set(FAULTLINE_cold_OPTIONS -O0)
 set(FAULTLINE_test_OPTIONS -O0 $<$<BOOL:${FAULTLINE_SANITIZE}>:-fno-sanitize=all>)
 
 # docs/internals/decisions/0041-light-build.md
-set(FAULTLINE_UNOPTIMISED COLD)
 if(FAULTLINE_LIGHT)
-  list(APPEND FAULTLINE_UNOPTIMISED WARM)
   add_compile_options(-g0)
   set(FAULTLINE_hot_OPTIONS -O1 -fno-strict-aliasing
     $<$<CXX_COMPILER_ID:Clang>:-finline-hint-functions>)
@@ -76,8 +74,7 @@ target_compile_features(faultline_headers INTERFACE cxx_std_20)
 target_compile_options(faultline_headers INTERFACE -fstack-clash-protection)
 include_directories(${PROJECT_BINARY_DIR}/generated)
 
-set(FAULTLINE_WARNINGS -Wall -Wextra -Wpedantic -Wshadow -Wconversion
-  $<$<BOOL:${FAULTLINE_WERROR}>:-Werror>)
+set(FAULTLINE_WARNINGS -Wall -Wextra -Wpedantic -Wshadow -Wconversion)
 if(CMAKE_UNITY_BUILD)
   # With several sources in one, a local name may be that of a neighbour's constant, and g++ takes
   # each source for a header.

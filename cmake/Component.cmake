@@ -1,4 +1,4 @@
-# faultline_component(NAME [SUBFOLDERS folder...] [COLD [pattern...]] [WARM [pattern...]]
+# faultline_component(NAME [SUBFOLDERS folder...] [COLD [pattern...]] [WARM [folder...]]
 #                     [ALONE pattern...] [DEPS component...] [LIBS target...]
 #                     [PRIVATE_LIBS target...])
 #
@@ -8,8 +8,8 @@
 #   SUBFOLDERS    those that make up the component, if it is not just this folder, which is "."
 #   COLD          the sources that are compiled without optimisation (Compile.cmake): those that
 #                 match a pattern such as "explain/*.cc", or all of them if there is no pattern
-#   WARM          likewise, those that only the light build does not optimise, because a simulation
-#                 spends next to no time in them
+#   WARM          the SUBFOLDERS that only the full build optimises, because a simulation spends
+#                 next to no time in them, or all of them if none is named
 #   ALONE         the sources that never share a unit with others
 #   DEPS          components whose headers it may include (they are public: dependants see them too)
 #   LIBS          outside libraries that its headers use
@@ -19,13 +19,26 @@ function(faultline_component NAME)
   if(NOT ARG_SUBFOLDERS)
     set(ARG_SUBFOLDERS .)
   endif()
-  foreach(name files folders cold)
+  if(WARM IN_LIST ARG_KEYWORDS_MISSING_VALUES)
+    set(ARG_WARM ${ARG_SUBFOLDERS})
+  endif()
+  foreach(subfolder IN LISTS ARG_WARM)
+    if(NOT subfolder IN_LIST ARG_SUBFOLDERS)
+      message(FATAL_ERROR "WARM takes folders, and \"${subfolder}\" is not in the SUBFOLDERS of "
+        "${NAME}. Move the sources that it should match into a folder of their own.")
+    endif()
+  endforeach()
+
+  foreach(name files folders unoptimised cold)
     set(${name} "")
   endforeach()
   foreach(subfolder IN LISTS ARG_SUBFOLDERS)
     get_filename_component(folder ${subfolder} ABSOLUTE)
     file(GLOB found CONFIGURE_DEPENDS ${folder}/*.cc ${folder}/*.h)
     list(APPEND files ${found})
+    if(FAULTLINE_LIGHT AND subfolder IN_LIST ARG_WARM)
+      list(APPEND unoptimised ${found})
+    endif()
     file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${folder})
     list(APPEND folders ${folder})
   endforeach()
@@ -33,16 +46,15 @@ function(faultline_component NAME)
 
   set(hot ${files})
   list(FILTER hot INCLUDE REGEX "\\.cc$")
-  foreach(kind IN LISTS FAULTLINE_UNOPTIMISED)
-    if(kind IN_LIST ARG_KEYWORDS_MISSING_VALUES)
-      list(APPEND cold ${hot})
-    elseif(ARG_${kind})
-      file(GLOB matching ${ARG_${kind}})
-      foreach(source IN LISTS matching)
-        if(source IN_LIST hot)
-          list(APPEND cold ${source})
-        endif()
-      endforeach()
+  set(matching "")
+  if(COLD IN_LIST ARG_KEYWORDS_MISSING_VALUES)
+    set(matching ${hot})
+  elseif(ARG_COLD)
+    file(GLOB matching ${ARG_COLD})
+  endif()
+  foreach(source IN LISTS matching unoptimised)
+    if(source IN_LIST hot)
+      list(APPEND cold ${source})
     endif()
   endforeach()
   list(REMOVE_ITEM hot "" ${cold})

@@ -2,7 +2,6 @@
 faultline_component(harness
   SUBFOLDERS . scenario faults run script
   COLD scenario/*.cc script/*.cc run/property_commands.cc
-  WARM faults/fault_*.cc faults/words.cc
   DEPS base runtime checkers client_checker linearizability sim process reports html capture
   PRIVATE_LIBS tomlplusplus::tomlplusplus re2::re2)
 

@@ -1,5 +1,5 @@
 faultline_component(process
   SUBFOLDERS . calls container copies files network tracing
-  WARM container/*.cc
+  WARM container
   DEPS runtime base
   PRIVATE_LIBS PkgConfig::seccomp fmt::fmt)

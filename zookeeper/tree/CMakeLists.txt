@@ -1,4 +1,3 @@
 faultline_component(zookeeper_tree
-  WARM import.cc
   DEPS zookeeper_protocol zookeeper_catalog codec base
   PRIVATE_LIBS fmt::fmt PkgConfig::nettle ZLIB::ZLIB)

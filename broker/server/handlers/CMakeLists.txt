@@ -1,5 +1,4 @@
 faultline_component(handlers
   SUBFOLDERS . admin sessions settings share transactions quotas
-  WARM admin/*.cc find*.cc init*.cc list*.cc metadata.cc offset*.cc authorization.cc
-    quotas/*.cc settings/*.cc share/*.cc transactions/*.cc
+  WARM admin settings share transactions quotas
   DEPS node client quota fetch_cache)

@@ -6,8 +6,7 @@ faultline_component(kafka
     cluster/external_brokers.cc workloads/access_load.cc workloads/conformance*.cc explain/*.cc
     property/*.cc scripts/*.cc spec/checks.cc spec/sampling.cc spec/group_checks.cc spec/hunting.cc
     spec/keys.cc spec/shrinking.cc shares/share_setup.cc shares/share_observer.cc
-  WARM deployment.cc findings.cc linearizability.cc cluster/*.cc faults/*.cc topics/*.cc
-    spec/like.cc spec/topology.cc workloads/*.cc shares/share_member.cc shares/*monitor.cc
+  WARM . cluster faults topics spec workloads shares
   ALONE built_in_scenarios.cc scripts/files.cc
   DEPS harness campaign property quorum_monitors broker_disks invariants log_checker share_checker
     protocol log client node server share capture html reports formats checkers process programs
