@@ -1,5 +1,7 @@
 #include "checkers/invariants/durability.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 
 #include "checkers/invariants/partition_finding.h"
