@@ -58,11 +58,17 @@ struct MachineOptions {
   /// random bytes and its schedule come from this seed and not from the world's. Such a start can
   /// be copied (copies.h). Requires: the machine has no disk.
   std::optional<std::uint64_t> start_seed{};
+  /// A start that takes less processor time is not copied. A copy of a small program takes about a
+  /// third of the default.
+  Duration copied_start_min = 100ms;
   /// If set, each restart sees the clocks of a machine that has booted at the last full hour, so
   /// that it is the same in many runs. Its wall clock is stepped forward when the start ends.
   bool shares_restarts = false;
-  /// If set, a thread that computes for 10 s without a system call does not end the program, but
-  /// is preempted. See MachineNotes::was_preempted.
+  /// How long a thread may compute without a system call, or sleep in a call that the supervisor
+  /// does not see, before that ends the program. This is real time, and not virtual time.
+  Duration watchdog_timeout = 10s;
+  /// If set, a thread that computes for `watchdog_timeout` does not end the program, but is
+  /// preempted. See MachineNotes::was_preempted.
   bool may_be_preempted = false;
   bool traces_calls = false;  // Each call that the supervisor serves becomes an event of the trace.
 };

@@ -10,6 +10,7 @@
 #include <algorithm>
 
 #include "sim/process/supervisor.h"
+#include "sim/process/tracing/watchdog.h"
 
 namespace faultline::sim::process {
 namespace {
@@ -19,13 +20,6 @@ constexpr Duration start_length_max = 2s;
 // A node's first fiber may run a little after the time for which it was scheduled.
 constexpr Duration start_lateness_max = 1ms;
 constexpr int stops_until_rest_max = 10'000;
-
-Duration processor_time_of(pid_t process) {
-  clockid_t clock{};
-  timespec used{};
-  if (::clock_getcpuclockid(process, &clock) == 0) ::clock_gettime(clock, &used);
-  return duration_of(used).value();
-}
 
 void add_notes(MachineNotes& to, const MachineNotes& notes) {
   to.refused_calls.insert(notes.refused_calls.begin(), notes.refused_calls.end());
@@ -62,7 +56,7 @@ Result<> Supervisor::start_ahead() {
     TRY(start_cold());
     if (files && !scheduler_.end &&
         cache.wants(key, processor_time_of(scheduler_.threads.front().process->id),
-                    files->is_empty()))
+                    container_.options().copied_start_min, files->is_empty()))
       cache.put(key, save_start());
     add_notes(earlier, container_.notes);
     container_.notes = std::move(earlier);

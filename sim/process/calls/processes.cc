@@ -171,7 +171,7 @@ std::vector<Thread*> Processes::siblings_of(const Thread& thread) const {
 }
 
 std::optional<int> Processes::await_stop(Thread& thread, bool may_end_siblings) {
-  Watchdog watchdog(thread.process->id, thread.tracee.id());
+  Watchdog watchdog(thread.process->id, thread.tracee.id(), container_.options().watchdog_timeout);
   const bool may_preempt =
       !may_end_siblings && container_.options().may_be_preempted && thread.spins < slices_max;
   const bool is_new = thread.turns++ < turns_of_new_thread && !thread.is_leader();
@@ -185,7 +185,8 @@ std::optional<int> Processes::await_stop(Thread& thread, bool may_end_siblings) 
   }
   if (!may_end_siblings) {
     const bool has_slice = may_preempt && container_.notes.was_preempted;
-    if (const std::optional<int> status = watchdog.await_thread(has_slice ? real_time_slice : 1s))
+    if (const std::optional<int> status =
+            watchdog.await_thread(has_slice ? real_time_slice : watchdog.interval()))
       return status;
     if (has_slice && thread.tracee.is_running()) return preempt(thread);
   }

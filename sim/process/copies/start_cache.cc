@@ -1,12 +1,12 @@
 #include "sim/process/copies/start_cache.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace faultline::sim::process {
 namespace {
 
-// To make a copy of a small program takes about a third of this.
-constexpr Duration copied_start_min = 100ms;
 constexpr std::size_t cached_bytes_max = std::size_t{1} << 30;
 constexpr std::size_t entries_max = 256;
 
@@ -26,13 +26,15 @@ Result<std::shared_ptr<const SavedStart>> StartCache::find(Key key) {
   return found->start;
 }
 
-bool StartCache::wants(Key key, Duration processor_time, bool is_likely_to_recur) {
+bool StartCache::wants(Key key, Duration processor_time, Duration processor_time_min,
+                       bool is_likely_to_recur) {
   if (!is_on) return false;
   const auto found = std::ranges::find(entries_, key, &Entry::key);
   if (found != entries_.end()) return !found->is_final;
 
-  if (processor_time < copied_start_min) {
-    put(key, not_copied("its start takes less than 0.1 s"));
+  if (processor_time < processor_time_min) {
+    const double seconds = std::chrono::duration<double>(processor_time_min).count();
+    put(key, not_copied(fmt::format("its start takes less than {} s", seconds)));
     return false;
   }
   if (is_likely_to_recur) return true;

@@ -32,9 +32,11 @@ class StartCache {
 
   /// Errors: unsupported, with the reason for a cold start.
   Result<std::shared_ptr<const SavedStart>> find(Key key);
-  /// Returns whether a cold start that has cost so much real time should be saved.
-  /// `is_likely_to_recur` says that even its first occurrence should.
-  bool wants(Key key, Duration processor_time, bool is_likely_to_recur);
+  /// Returns whether a cold start that has cost so much real time should be saved. Below
+  /// `processor_time_min` it never is. `is_likely_to_recur` says that even its first occurrence
+  /// should.
+  bool wants(Key key, Duration processor_time, Duration processor_time_min,
+             bool is_likely_to_recur);
   /// Stores the image, or the reason why there is none.
   void put(Key key, Result<std::shared_ptr<const SavedStart>> start);
 

@@ -5,23 +5,15 @@
 
 #include <cerrno>
 #include <csignal>
+#include <ctime>
 #include <fstream>
 
+#include "base/check.h"
 #include "sim/process/calls/call_table.h"
 #include "sim/process/tracing/blocking_wait.h"
 
 namespace faultline::sim::process {
 namespace {
-
-constexpr std::time_t spin_seconds_max = 10;
-constexpr int blocked_seconds_max = 10;
-
-std::time_t processor_seconds_of(pid_t process) {
-  clockid_t clock{};
-  timespec used{};
-  if (::clock_getcpuclockid(process, &clock) == 0) ::clock_gettime(clock, &used);
-  return used.tv_sec;
-}
 
 // Returns the system call in which the thread is sleeping, or nothing if the thread is running.
 std::optional<long> call_in_kernel(pid_t thread) {
@@ -54,23 +46,32 @@ std::optional<int> Watchdog::await_thread(Duration timeout) const {
   return std::nullopt;
 }
 
-Result<> Watchdog::await_any_child() {
-  is_computing_ = false;
-  if (await_child_signal(1s)) return {};
+Duration processor_time_of(pid_t process) {
+  clockid_t clock{};
+  timespec used{};
+  if (::clock_getcpuclockid(process, &clock) == 0) ::clock_gettime(clock, &used);
+  return used.tv_sec * 1s + used.tv_nsec * 1ns;
+}
 
-  const std::time_t used_seconds = processor_seconds_of(process_);
-  first_used_seconds_ = first_used_seconds_.value_or(used_seconds);
-  if (used_seconds - *first_used_seconds_ >= spin_seconds_max) {
+Result<> Watchdog::await_any_child() {
+  ENSURE(interval() > 0s);
+  is_computing_ = false;
+  if (await_child_signal(interval())) return {};
+
+  const Duration used = processor_time_of(process_);
+  first_used_ = first_used_.value_or(used);
+  if (used - *first_used_ >= limit_) {
     return Error(
         Errc::timed_out,
         fmt::format("has computed for {} s without a system call, so no other thread can run and "
                     "no time passes. If it waits in a loop, add a sleep to the loop",
-                    spin_seconds_max));
+                    std::chrono::duration<double>(limit_).count()));
   }
 
   const std::optional<long> call = call_in_kernel(thread_);
   is_computing_ = !call;
-  if (!call || ++blocked_seconds_ < blocked_seconds_max) return {};
+  if (call) blocked_ += interval();
+  if (!call || blocked_ < limit_) return {};
   return Error(Errc::unsupported,
                fmt::format("waits in the system call {}, and Faultline cannot simulate that wait",
                            name_of_call(*call)));

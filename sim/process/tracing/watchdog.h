@@ -3,7 +3,7 @@
 
 #include <sys/types.h>
 
-#include <ctime>
+#include <algorithm>
 #include <optional>
 
 #include "base/result.h"
@@ -11,10 +11,19 @@
 
 namespace faultline::sim::process {
 
+/// Returns the real processor time that the process has used, or zero if it is gone.
+Duration processor_time_of(pid_t process);
+
 /// Requires: this process has TracerSettings.
 class Watchdog {
  public:
-  Watchdog(pid_t process, pid_t thread) : process_(process), thread_(thread) {}
+  /// `limit` is MachineOptions::watchdog_timeout. Requires: it is positive.
+  Watchdog(pid_t process, pid_t thread, Duration limit)
+      : process_(process), thread_(thread), limit_(limit) {}
+
+  /// Returns the time between two looks at a thread that has not stopped. One look may catch a
+  /// healthy thread in a slow call, so the limit has at least ten.
+  Duration interval() const { return std::min<Duration>(limit_ / 10, 1s); }
 
   /// Returns: the status of waitpid(); nothing if the thread has not stopped within `timeout`, or
   /// twice that.
@@ -30,8 +39,9 @@ class Watchdog {
  private:
   const pid_t process_;
   const pid_t thread_;
-  std::optional<std::time_t> first_used_seconds_;
-  int blocked_seconds_ = 0;
+  const Duration limit_;
+  std::optional<Duration> first_used_;
+  Duration blocked_{};
   bool is_computing_ = false;
 };
 

@@ -14,10 +14,8 @@ namespace {
 
 using Catch::Matchers::ContainsSubstring;
 
-// Only a start that is costly gets copied.
 constexpr std::string_view prelude = R"(
 import os, select, signal, socket, threading, time
-sum(range(50_000_000))
 def meet_world():
     socket.socket().connect_ex(("127.0.0.1", 9))
 )";
@@ -29,11 +27,14 @@ struct Seen {
 };
 
 /// Runs the script `starts` times on one machine.
-Seen run_starts(std::string_view script, int starts = 1, std::uint64_t seed = 1) {
+Seen run_starts(std::string_view script, int starts = 1, std::uint64_t seed = 1,
+                Duration copied_start_min = 0s) {
   const std::string code = std::string(prelude) + std::string(script);
   const std::unique_ptr<Machine> machine =
-      Machine::supervised(
-          {.command = {{FAULTLINE_PYTHON, "-BS", "-c", code}}, .hosts = {"app"}, .start_seed = 1})
+      Machine::supervised({.command = {{FAULTLINE_PYTHON, "-BS", "-c", code}},
+                           .hosts = {"app"},
+                           .start_seed = 1,
+                           .copied_start_min = copied_start_min})
           .value();
   Seen seen;
   World world({.seed = seed});
@@ -124,6 +125,7 @@ print(round(time.time()) % 1000, time.monotonic() - before < 1)
         Machine::supervised({.command = {{FAULTLINE_PYTHON, "-BS", "-c", code}},
                              .hosts = {"app"},
                              .start_seed = 1,
+                             .copied_start_min = 0s,
                              .shares_restarts = true})
             .value();
     Seen seen;
@@ -157,6 +159,13 @@ print("done")
   const Seen again = run_starts(script);
   CHECK(again.starts == StartCounts{.cold = {{"it holds a lock on /tmp/lock", 1}}});
   CHECK(again.printed == "done\n");
+}
+
+TEST_CASE("copies: a start that costs less than a copy is not copied") {
+  const std::string_view script = "meet_world()";
+  run_starts(script, 1, 1, 60s);
+  CHECK(run_starts(script, 1, 1, 60s).starts ==
+        StartCounts{.cold = {{"its start takes less than 60 s", 1}}});
 }
 #endif
 

@@ -210,15 +210,29 @@ TEST_CASE("supervisor: the output is a terminal, and its lines are plain text") 
         "red\nlast\n");
 }
 
+namespace {
+
+std::string run_with_watchdog(std::vector<std::string> command, Duration timeout) {
+  Supervised program(shell("true"));
+  program.machine =
+      Machine::supervised(
+          {.command = {std::move(command)}, .hosts = {"app"}, .watchdog_timeout = timeout})
+          .value();
+  return program.run();
+}
+
+}  // namespace
+
 TEST_CASE("supervisor: what cannot be simulated is an error with a fix, and never a hang") {
   CHECK_THAT(Supervised({"no-such-program"}).run(),
              ContainsSubstring("cannot be started") && ContainsSubstring("PATH"));
-  CHECK_THAT(Supervised(shell("while :; do :; done")).run(),
-             ContainsSubstring("without a system call"));
+  CHECK_THAT(run_with_watchdog(shell("while :; do :; done"), 500ms),
+             ContainsSubstring("has computed for 0.5 s without a system call"));
   const auto unseen_wait = python(
       "import socket as s\na, b = s.socketpair()\nb.setsockopt(1, s.SO_RCVLOWAT, "
       "2)\na.send(b'x')\nb.recv(2)");
-  CHECK_THAT(Supervised(unseen_wait).run(), ContainsSubstring("waits in the system call recvfrom"));
+  CHECK_THAT(run_with_watchdog(unseen_wait, 1s),
+             ContainsSubstring("waits in the system call recvfrom"));
 }
 
 TEST_CASE("supervisor: a wait for a time of the wall clock follows a step of that clock") {
@@ -241,6 +255,7 @@ TEST_CASE("supervisor: an endless loop is preempted if the machine allows that")
   program.machine =
       Machine::supervised({.command = {shell("trap 'echo ended; exit' TERM; while :; do :; done")},
                            .hosts = {"app"},
+                           .watchdog_timeout = 500ms,
                            .may_be_preempted = true})
           .value();
   program.world.run_for(100ms);
