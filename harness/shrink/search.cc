@@ -394,7 +394,10 @@ class Search {
 std::vector<Scenario> one_step_smaller(const Scenario& scenario) {
   std::vector<Scenario> smaller;
   const auto add = [&](Scenario one) {
-    if (one != scenario && is_allowed(one, scenario)) smaller.push_back(std::move(one));
+    // A comparison of whole scenarios writes out the system's tables, and most candidates differ
+    // in their faults.
+    const bool differs = one.faults != scenario.faults || one != scenario;
+    if (differs && is_allowed(one, scenario)) smaller.push_back(std::move(one));
   };
 
   for (const Division& division : divisions_of(*scenario.system)) {

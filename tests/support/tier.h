@@ -20,4 +20,11 @@ Integer for_this_tier(Integer count) {
   return test_tier() == "nightly" ? count : count / 5;
 }
 
+/// Returns a fifth of `count` in the quick tier, and all of it otherwise. Use it like
+/// for_this_tier(), for a test that would keep a contributor waiting for seconds.
+template <class Integer>
+Integer fewer_if_quick(Integer count) {
+  return test_tier() == "quick" ? count / 5 : count;
+}
+
 }  // namespace faultline

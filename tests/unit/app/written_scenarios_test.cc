@@ -160,11 +160,11 @@ TEST_CASE("written scenarios: each run of app is accepted, also as a saved or a 
       std::vector<FaultKind> shape;
       for (const FaultSpec& fault : run.faults) shape.push_back(fault.kind);
       const bool is_new = shapes.emplace(run.category, shape).second;
-      if (!is_new && !random.chance({for_this_tier(5u), 25})) continue;
+      if (!is_new && !random.chance({for_this_tier(fewer_if_quick(25u)), 125})) continue;
 
       const Scenario sampled = sample(plan.scenario(run), run.seed).scenario;
       check_written(sampled);
-      if (is_new && random.chance({for_this_tier(5u), 5}))
+      if (is_new && random.chance({for_this_tier(fewer_if_quick(25u)), 25}))
         check_failure(sampled, baselines, random);
       if (run.category) categories.insert(*run.category);
       kinds.insert(shape.begin(), shape.end());

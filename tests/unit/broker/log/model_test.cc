@@ -12,6 +12,7 @@
 #include "catch2.h"
 #include "log_fixture.h"
 #include "sim/world.h"
+#include "tier.h"
 
 using namespace faultline;
 using namespace faultline::testing;
@@ -270,7 +271,7 @@ Plan small_segments(std::uint64_t seed) {
 
 TEST_CASE("model: power cuts and kills neither lose stable batches nor produce unexpected ones") {
   Model total;
-  for (std::uint64_t seed = 1; seed <= 150; ++seed) {
+  for (std::uint64_t seed = 1; seed <= fewer_if_quick(150U); ++seed) {
     INFO("seed " << seed);
     const Model model = run(small_segments(seed));
     total.appended += model.appended;
@@ -278,9 +279,9 @@ TEST_CASE("model: power cuts and kills neither lose stable batches nor produce u
     total.lives += model.lives;
   }
   // Check that the test still exercises enough cases.
-  CHECK(total.lives > 150 * 10);
-  CHECK(total.appended > 10000);
-  CHECK(total.torn > 20);
+  CHECK(total.lives > fewer_if_quick(150) * 10);
+  CHECK(total.appended > fewer_if_quick(10000));
+  CHECK(total.torn > fewer_if_quick(20));
 }
 
 TEST_CASE("model: failing syncs and writes fence the log, and a restart finds all that was stable",

@@ -3,6 +3,7 @@
 // acknowledged with acks=all, in the same order.
 #include "base/random.h"
 #include "replica_cluster.h"
+#include "tier.h"
 
 using namespace faultline;
 using namespace faultline::testing;
@@ -188,12 +189,12 @@ class Chaos {
 
 TEST_CASE("chaos: acknowledged records survive broker and link faults, and the replicas agree") {
   std::size_t acknowledged = 0;
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+  for (std::uint64_t seed = 1; seed <= fewer_if_quick(60U); ++seed) {
     INFO("seed " << seed);
     Chaos chaos(seed);
     chaos.run(150);
     chaos.check();
     acknowledged += chaos.acknowledged;
   }
-  CHECK(acknowledged > 1000);
+  CHECK(acknowledged > fewer_if_quick(1000U));
 }

@@ -2,6 +2,7 @@
 // The new topic must have none of the old data, and the old topic's pending work must not affect
 // it. The disk is slow, and each run deletes the topic at a different point in that work.
 #include "requests.h"
+#include "tier.h"
 
 namespace faultline {
 namespace {
@@ -11,7 +12,7 @@ const std::map<std::string, std::string> small_segments{{"segment.bytes", "256"}
 const std::vector<std::string> fresh{"new 1", "new 2", "new 3"};
 
 void recreate_during(const std::function<void(RawClient&)>& start_work) {
-  for (int i = 0; i < 100; ++i) {
+  for (int i = 0; i < 100; i += 100 / fewer_if_quick(100)) {
     CAPTURE(i);
     sim::Options options;
     options.seed = static_cast<std::uint64_t>(i) + 1;

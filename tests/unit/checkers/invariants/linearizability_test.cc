@@ -6,6 +6,7 @@
 #include "catch2.h"
 #include "script.h"
 #include "some_rules.h"
+#include "tier.h"
 
 using namespace faultline;
 using namespace faultline::checkers;
@@ -191,9 +192,9 @@ constexpr auto invalid = Verdict::Outcome::invalid;
 }  // namespace
 
 TEST_CASE(
-    "linearizability: the sweep agrees with a search over all orders on 200,000 small random "
+    "linearizability: the sweep agrees with a search over all orders on small random "
     "histories") {
-  constexpr std::uint64_t histories = 200000;
+  const std::uint64_t histories = fewer_if_quick(200000U);
   std::uint64_t valid_count = 0;
   for (std::uint64_t seed = 0; seed < histories; ++seed) {
     RandomStream random = RandomSource(seed).stream("linearizability");
@@ -219,11 +220,11 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "linearizability: with atomic batches, the sweep agrees with the search on 200,000 small "
+    "linearizability: with atomic batches, the sweep agrees with the search on small "
     "random histories") {
   LinearizabilityRules rules;
   rules.atomic_batches = true;
-  constexpr std::uint64_t histories = 200000;
+  const std::uint64_t histories = fewer_if_quick(200000U);
   std::map<Verdict::Outcome, std::uint64_t> results;
   for (std::uint64_t seed = 0; seed < histories; ++seed) {
     RandomStream random = RandomSource(seed).stream("batches");

@@ -27,7 +27,7 @@ TEST_CASE(
     "log checker: agrees with the definitions on random histories, and every anomaly "
     "occurs in them") {
   std::map<std::string, std::uint64_t> histories_with;
-  for (std::uint64_t seed = 0; seed < for_this_tier(200000U); ++seed) {
+  for (std::uint64_t seed = 0; seed < fewer_if_quick(for_this_tier(200000U)); ++seed) {
     RandomStream random = RandomSource(seed).stream("nonsense");
     const LogHistory history = nonsense_history(random);
     LogPromises rules;
@@ -53,7 +53,7 @@ TEST_CASE(
         anomaly::nonmonotonic_send, anomaly::int_nonmonotonic_send, anomaly::int_send_skip,
         anomaly::precommitted_read}) {
     INFO(name);
-    CHECK(histories_with[std::string(name)] > for_this_tier(100U));
+    CHECK(histories_with[std::string(name)] > fewer_if_quick(for_this_tier(100U)));
   }
 }
 

@@ -17,7 +17,7 @@ namespace faultline::transactions {
 namespace {
 
 constexpr std::uint64_t executions_seed = 77;
-const std::uint32_t executions = for_this_tier(60'000U);
+const std::uint32_t executions = fewer_if_quick(for_this_tier(60'000U));
 
 using State = std::map<std::uint32_t, std::uint32_t>;  // what each key holds
 

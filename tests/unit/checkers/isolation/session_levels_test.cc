@@ -16,7 +16,7 @@
 namespace faultline::transactions {
 namespace {
 
-const std::uint32_t session_histories = for_this_tier(200'000U);
+const std::uint32_t session_histories = fewer_if_quick(for_this_tier(200'000U));
 
 // Transaction 0 is the initial state. Each other one reads, and then writes its own number.
 struct SessionHistory {

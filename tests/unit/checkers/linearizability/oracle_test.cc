@@ -11,7 +11,7 @@ namespace faultline::linearizability {
 namespace {
 
 constexpr std::uint64_t seed = 20260722;
-const int histories = for_this_tier(200'000);
+const int histories = fewer_if_quick(for_this_tier(200'000));
 
 // Compares the checker with the oracle on random histories. Counts the valid and invalid histories,
 // to ensure that both occur.

@@ -101,11 +101,10 @@ bool has_conflicts(const checkers::LogHistory& history) {
 }  // namespace
 
 TEST_CASE(
-    "log rules: agree with the definitions on 200,000 random histories, and every anomaly occurs "
-    "in them") {
+    "log rules: agree with the definitions on random histories, and every anomaly occurs in them") {
   std::map<std::string, std::uint64_t> histories_with;
   std::uint64_t checked = 0;
-  for (std::uint64_t seed = 0; checked < 200000; ++seed) {
+  for (std::uint64_t seed = 0; checked < fewer_if_quick(200000U); ++seed) {
     RandomStream random = RandomSource(seed).stream("nonsense");
     const checkers::LogHistory history = NonsenseRules(random).run();
     const LogPromises promises = random_promises(random);
@@ -125,7 +124,7 @@ TEST_CASE(
   }
   for (const std::string_view name : rules_under_test) {
     INFO(name);
-    CHECK(histories_with[std::string(name)] > 50);
+    CHECK(histories_with[std::string(name)] > fewer_if_quick(50U));
   }
 }
 

@@ -11,6 +11,7 @@
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/system.h"
 #include "scenarios.h"
+#include "tier.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -141,7 +142,7 @@ Shrunk shrunk_without_time(const Scenario& storm, const Ids& unfired, Fails fail
 }  // namespace
 
 TEST_CASE("shrink: a storm shrinks to its four necessary faults, or fewer, within 100 runs") {
-  for (std::uint64_t example = 0; example < 10; ++example) {
+  for (std::uint64_t example = 0; example < fewer_if_quick(10U); ++example) {
     INFO("example " << example);
     RandomStream random = RandomSource(example).stream("storm");
     const Scenario storm = storm_with(example == 0 ? 150 : 70, random);
@@ -189,7 +190,7 @@ TEST_CASE("shrink: a run reports the faults that it has not injected") {
 }
 
 TEST_CASE("shrink: the result still fails, and no part of it can be removed") {
-  for (std::uint64_t example = 1; example <= 25; ++example) {
+  for (std::uint64_t example = 1; example <= fewer_if_quick(25U); ++example) {
     INFO("example " << example);
     RandomStream random = RandomSource(example).stream("example");
     const int faults = static_cast<int>(random.between(1, 12));

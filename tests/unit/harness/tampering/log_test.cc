@@ -3,6 +3,7 @@
 
 #include "harness/systems/kafka/system.h"
 #include "tampering.h"
+#include "tier.h"
 
 namespace faultline::tampering {
 namespace {
@@ -213,7 +214,7 @@ void tamper_with_logs(std::uint64_t seeds, int times) {
 }
 
 TEST_CASE("tampering: a broker's history is invalid after each harmful change, and no other") {
-  tamper_with_logs(4, 25);
+  tamper_with_logs(4, fewer_if_quick(25));
 }
 
 }  // namespace

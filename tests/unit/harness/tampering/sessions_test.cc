@@ -207,7 +207,7 @@ void tamper_with_sessions(std::uint64_t seeds, int times) {
 }
 
 TEST_CASE("tampering: an ensemble's history is invalid after each harmful change, and no other") {
-  tamper_with_sessions(1, 4);
+  tamper_with_sessions(1, 2);
 }
 
 TEST_CASE("tampering: the same for many histories of an ensemble", "[ci]") {

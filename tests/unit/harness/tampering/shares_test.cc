@@ -3,6 +3,7 @@
 
 #include "harness/systems/kafka/system.h"
 #include "tampering.h"
+#include "tier.h"
 
 namespace faultline::tampering {
 namespace {
@@ -142,12 +143,12 @@ TEST_CASE("tampering: a share group's history is invalid after each harmful chan
   std::vector<Queue> valid;
   for (const std::uint64_t seed : {1u, 2u})
     valid.push_back({valid_history(system, queue_scenario, seed)});
-  check_tampers(valid, harmful_for_queues(), 15);
+  check_tampers(valid, harmful_for_queues(), fewer_if_quick(15));
 
   for (const std::uint64_t seed : {3u, 4u})
     valid.push_back(
         {valid_history(system, std::string(queue_scenario).append(queue_faults), seed)});
-  check_tampers(valid, harmless_for_queues(), 25);
+  check_tampers(valid, harmless_for_queues(), fewer_if_quick(25));
 }
 
 }  // namespace
