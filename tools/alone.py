@@ -16,6 +16,7 @@ import sys
 import tempfile
 import threading
 
+import changes
 import source_check
 
 SHARERS_MIN = 3
@@ -110,11 +111,11 @@ class SharedHeader:
         return self.options
 
 
-def shared_headers(units):
+def shared_headers(units, wanted):
     headers = {}
     for unit in units:
         for _, neighbours in itertools.groupby(unit.sources, lambda source: source.parent):
-            for sources, includes in groups_of(list(neighbours)):
+            for sources, includes in groups_of([one for one in neighbours if one in wanted]):
                 headers |= dict.fromkeys(sources, SharedHeader(includes))
     return headers
 
@@ -132,22 +133,34 @@ def check(headers, unit):
     return run.returncode == 0, run.stderr
 
 
+def only_changed(units):
+    """Returns those of the units that test a changed file. A source tests its own header."""
+    base, reason = changes.base()
+    changed = changes.files_since(base)
+    changed |= {file.with_suffix(".cc") for file in changed if file.suffix == ".h"}
+    print(f"alone: the files that have changed since {base[:10]}, {reason}", flush=True)
+    return [unit for unit in units if unit.file in changed]
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument(
         "--build", type=pathlib.Path, required=True, help="a configured build folder"
     )
     parser.add_argument("--jobs", type=int, default=2)
+    parser.add_argument("--changed", action="store_true", help="only the files of changes.py")
     options = parser.parse_args()
     together = list(source_check.units(options.build.resolve()))
     units = [single for unit in together for single in alone(unit)]
     units += headers_without_source(units)
+    if options.changed:
+        units = only_changed(units)
     version = (
         subprocess.run([units[0].command[0], "--version"], check=True, capture_output=True).stdout
         if units
         else b""
     )
-    check_one = functools.partial(check, shared_headers(together))
+    check_one = functools.partial(check, shared_headers(together, {unit.file for unit in units}))
     return 0 if source_check.check_all("alone", units, version, check_one, options.jobs) else 1
 
 

@@ -26,13 +26,8 @@ cmd_format() {
   run_ruff format
 }
 
-cmd_lint() {
-  [[ $# -eq 0 || $* == --includes ]] || die "usage: ./dev lint [--includes]"
-  need "${BUILD_PACKAGES[@]}" "${LINT_PACKAGES[@]}"
-  with_app
-  cd "$ROOT"
-  local failed=()
-
+# Each check adds what has failed to the array `failed`.
+lint_text() {
   say "lint: format"
   tracked '*.cc' '*.h' | xargs -0r -P "$JOBS" -n 32 clang-format-19 --dry-run -Werror >&2 ||
     failed+=(format)
@@ -57,19 +52,45 @@ cmd_lint() {
       { say "docs/testing/scenarios.md: no word of $finding"; failed+=(findings); }
   done < <(sed -nE 's/^inline constexpr std::string_view [a-z0-9_]+ = "([a-z-]+)";$/\1/p' \
     checkers/invariants/*.h)
+}
 
+# with_compile_commands SCRIPT [ARGUMENTS]: runs a check that needs the compiler's flags.
+with_compile_commands() {
   # This folder is only configured: it has the commands that compile each unit.
-  (locked lint && configure lint && build lint build.ninja)
-  if (($#)); then
-    say "lint: every header and source compiles on its own"
-    compiling "$PYTHON" tools/alone.py --build build/lint --jobs "$JOBS" >&2 ||
-      failed+=(sources)
-  fi
+  (locked lint && configure lint && build lint build.ninja) &&
+    compiling "$PYTHON" -B "$@" --build build/lint --jobs "$JOBS" >&2
+}
 
+lint_changed() {
+  say "lint: each changed header and source compiles alone"
+  with_compile_commands tools/alone.py --changed || failed+=(changed)
+}
+
+lint_includes() {
+  say "lint: every header and source compiles alone"
+  with_compile_commands tools/alone.py || failed+=(includes)
+}
+
+lint_tidy() {
   say "lint: clang-tidy"
-  compiling "$PYTHON" tools/tidy.py --build build/lint --jobs "$JOBS" >&2 ||
-    failed+=(clang-tidy)
+  with_compile_commands tools/tidy.py || failed+=(clang-tidy)
+}
 
-  ((${#failed[@]} == 0)) || { say "lint: FAILED: ${failed[*]}"; exit 1; }
+cmd_lint() {
+  local checks failed=() check
+  case $* in
+    '') checks=(text changed tidy) ;;
+    --includes) checks=(text includes tidy) ;;
+    '--only text' | '--only changed' | '--only includes' | '--only tidy') checks=("$2") ;;
+    *) die "usage: ./dev lint [--includes | --only text|changed|includes|tidy]" ;;
+  esac
+  need "${BUILD_PACKAGES[@]}" "${LINT_PACKAGES[@]}"
+  with_app
+  cd "$ROOT"
+
+  for check in "${checks[@]}"; do
+    "lint_$check"
+    ((${#failed[@]} == 0)) || { say "lint: FAILED: ${failed[*]}"; exit 1; }
+  done
   say "lint: clean"
 }

@@ -5,8 +5,8 @@
 # real sockets, the checkers' benchmarks, and histories in several formats.
 cmd_profile() {
   with_app
-  cmd_build profile faultline faultline_bench
-  unlocked
+  SETTINGS+=("CMAKE_CXX_FLAGS_RELEASE=-O2 -g0")
+  build_instrumented profile FAULTLINE_PROFILE=record faultline faultline_bench
   local folder=$ROOT/build/profile/recorded program=$ROOT/build/profile/cli/faultline name
   rm -rf "$folder"
   # All processes add to one file. Nothing is shrunk, because that kills workers, and one that is

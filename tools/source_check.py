@@ -57,7 +57,7 @@ def units(build):
     """Those of a configured build folder that hold tracked sources, tests and fuzzers aside."""
     ours = {
         ROOT / name
-        for name in git("ls-files", "*.cc")
+        for name in git("ls-files", "--cached", "--others", "--exclude-standard", "*.cc")
         if not name.startswith(("cmake/", "packaging/", "tests/"))
     }
     seen = set()

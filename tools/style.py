@@ -33,6 +33,7 @@ CHECKED = (
     "CMakeLists.txt",
     "dev",
     ".ci/run",
+    ".ci/nightly",
     ".service",
     ".fish",
     "Containerfile",

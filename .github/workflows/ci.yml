@@ -1,4 +1,5 @@
 # Runs .ci/run, which holds all steps, so that a contributor can run the same without GitHub.
+# Together the jobs are `.ci/run --all`.
 name: CI
 on:
   push:
@@ -10,9 +11,12 @@ concurrency:
   group: ci-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 jobs:
-  ci:
+  # The number of shards follows from the tests. Nothing is compiled before this job has passed.
+  plan:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 20
+    outputs:
+      jobs: ${{ steps.shards.outputs.jobs }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -21,9 +25,44 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - id: shards
+        run: |
+          .github/in-debian sh -ec '.ci/run text; .ci/run --list --json >build/shards.json'
+          jobs=$(jq -c '["common"] + map("shard-\(.shard)") + ["release"]' build/shards.json)
+          echo "jobs=$jobs" >>"$GITHUB_OUTPUT"
+  run:
+    name: ${{ matrix.job }}
+    needs: plan
+    strategy:
+      fail-fast: false
+      matrix:
+        job: ${{ fromJSON(needs.plan.outputs.jobs) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # The step `sources` compares with the commit before the change.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - uses: actions/cache@v4
         with:
           path: build/ccache
-          key: ccache-${{ github.sha }}
-          restore-keys: ccache-
-      - run: .github/in-debian .ci/run
+          key: ccache-${{ matrix.job }}-${{ github.sha }}
+          restore-keys: ccache-${{ matrix.job }}-
+      - env:
+          BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+          STEP: ${{ matrix.job }}
+        # After a forced push, the clone does not have the commit before it.
+        run: |
+          git cat-file -e "$BASE^{commit}" || BASE=
+          .github/in-debian env FAULTLINE_BASE="$BASE" .ci/run "$STEP"
+  # A branch protection can require this job, whose name does not depend on the number of shards.
+  ci:
+    needs: run
+    if: always()
+    runs-on: ubuntu-24.04
+    steps:
+      - run: test "${{ needs.run.result }}" = success

@@ -21,6 +21,6 @@ cmd_mutants() {
 }
 
 cmd_coverage() {
-  [[ " $* " == *" --help "* ]] || { cmd_build coverage faultline && unlocked; }
+  [[ " $* " == *" --help "* ]] || build_instrumented coverage FAULTLINE_COVERAGE=ON faultline
   PYTHONPATH=$ROOT/tests exec "$PYTHON" -B "$ROOT/tests/mutation/reach.py" "$@"
 }

@@ -1,13 +1,11 @@
 """Tests the builds that CI has no time for. Each takes 10 to 30 processor minutes, so they take
 turns."""
 
-import pathlib
 import shutil
-import subprocess
 
 import pytest
 
-from support.program import FAULTLINE, ROOT, SCENARIOS, dev, faultline
+from support.program import FAULTLINE, ROOT, SCENARIOS, copy_sources, dev, faultline
 from support.tiers import day_number
 
 pytestmark = [pytest.mark.nightly, pytest.mark.serial]
@@ -37,11 +35,7 @@ def program_of(preset):
 
 @pytest.fixture
 def clone(folder):
-    """The tracked files, as they are now."""
-    names = subprocess.check_output(["git", "ls-files", "-z"], cwd=ROOT, text=True).split("\0")
-    for name in map(pathlib.Path, filter(None, names)):
-        (folder / name.parent).mkdir(parents=True, exist_ok=True)
-        shutil.copy(ROOT / name, folder / name)
+    copy_sources(folder)
     return folder
 
 
@@ -82,7 +76,7 @@ def test_each_fuzzer_for_a_minute():
 
 @pytest.mark.nightly(every=WEEK, day=6)
 def test_each_file_compiles_on_its_own():
-    dev("lint", "--includes")
+    dev("lint", "--only", "includes")
 
 
 def test_the_benchmarks_compile():

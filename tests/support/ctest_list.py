@@ -1,25 +1,32 @@
 """Writes the collected tests as CTests, for cmake/PythonTests.cmake.in. CTest then runs them beside
-the unit tests, several at a time."""
+the unit tests, several at a time. The shards of CI are made of the same groups of tests."""
 
 import collections
+import json
+import os
 import pathlib
 import sys
 
 import pytest
 
+from support import journal
 from support.program import FAULTLINE
 from support.tiers import tier_of
 
-# A test that computes takes two of CTest's slots. The tests of these folders mostly wait for real
-# servers, and take one.
+# The tests of these folders mostly wait for real servers.
 WAITING = ("interop/", "zookeeper/")
-SECONDS_MAX = {"quick": 900, "ci": 1500, "nightly": 7200}
+# How many of CTest's slots a test of each kind takes. It has two for each core, and one more.
+SLOTS = {"waits": 1, "computes": 2, "compiles": 2 * len(os.sched_getaffinity(0)), "serial": 2}
+SECONDS_MAX = {"quick": 900, "ci": 1800, "nightly": 7200}
+# A shard names its tests in this file, with their recorded times.
+SELECTION = os.environ.get("FAULTLINE_SELECTION")
 NOTHING_RAN = 77
 skipped_files = []
 
 
 def pytest_addoption(parser):
     parser.addoption("--write-ctests", type=pathlib.Path, help="with --collect-only")
+    parser.addoption("--write-groups", type=pathlib.Path, help="likewise, for the shards")
 
 
 def pytest_collectreport(report):
@@ -42,20 +49,37 @@ def group_of(item):
     return item.parent.nodeid if item.cls and "setUpClass" in vars(item.cls) else item.nodeid
 
 
-def ctest_of(group, items, root):
+def kind_of(group, items):
+    for kind in ("serial", "compiles"):
+        if any(item.get_closest_marker(kind) for item in items):
+            return kind
+    return "waits" if group.startswith(WAITING) else "computes"
+
+
+def groups_of(items):
+    groups = collections.defaultdict(list)
+    for item in items:
+        groups[group_of(item)].append(item)
+    return groups
+
+
+def ctest_of(group, items, root, seconds):
     name = group.replace("/test_", "/").replace(".py", "").replace("::test_", "::")
     words = [sys.executable, "-B", "-m", "pytest", "--quiet"]
     words += [f"{root}/{item.nodeid}" for item in items] or [f"{root}/{group}"]
     tier = tier_of(items[0]) if items else "quick"
+    kind = kind_of(group, items)
     properties = {
         "LABELS": "program",
         "ENVIRONMENT": f"FAULTLINE={FAULTLINE};PYTEST_DISABLE_PLUGIN_AUTOLOAD=1",
-        "PROCESSORS": 1 if group.startswith(WAITING) else 2,
+        "PROCESSORS": SLOTS[kind],
         "TIMEOUT": max(SECONDS_MAX[tier_of(item)] for item in items) if items else 60,
-        "COST": 1 if tier == "quick" else 30,
+        # CTest starts the longest tests first, so that no core waits for one at the end.
+        "COST": sum(seconds.get(item.nodeid, 0) for item in items)
+        or (1 if tier == "quick" else 30),
         "SKIP_RETURN_CODE": NOTHING_RAN,
     }
-    if any(item.get_closest_marker("serial") for item in items):
+    if kind == "serial":
         properties["RUN_SERIAL"] = "ON"
     if any(item.get_closest_marker("port_9092") for item in items):
         properties["RESOURCE_LOCK"] = "port_9092"
@@ -70,11 +94,19 @@ def ctest_of(group, items, root):
 
 def pytest_collection_finish(session):
     if file := session.config.getoption("write_ctests"):
-        groups = collections.defaultdict(list, {name: [] for name in skipped_files})
-        for item in session.items:
-            groups[group_of(item)].append(item)
+        seconds = journal.read(SELECTION) if SELECTION else {}
+        items = [item for item in session.items if not SELECTION or item.nodeid in seconds]
+        groups = {name: [] for name in skipped_files} | groups_of(items)
         root = session.config.rootpath
-        file.write_text("".join(ctest_of(*group, root) for group in groups.items()))
+        file.write_text("".join(ctest_of(*group, root, seconds) for group in groups.items()))
+
+    if file := session.config.getoption("write_groups"):
+        groups = groups_of(item for item in session.items if tier_of(item) == "ci")
+        rows = [
+            {"kind": kind_of(name, items), "tests": [item.nodeid for item in items]}
+            for name, items in groups.items()
+        ]
+        file.write_text(json.dumps(rows))
 
 
 def pytest_sessionfinish(session, exitstatus):

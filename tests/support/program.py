@@ -4,6 +4,7 @@ import functools
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -49,6 +50,15 @@ def dev(*words, root=ROOT, variables=None, **options):
     own = {name: text for name, text in os.environ.items() if not name.startswith("FAULTLINE")}
     environment = own | (variables or {})
     return subprocess.run([root / "dev", *words], env=environment, check=True, **options)
+
+
+def copy_sources(target):
+    """Copies the files of this clone as they are now, without those that Git ignores."""
+    words = "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"
+    for name in subprocess.check_output(words, cwd=ROOT, text=True).split("\0"):
+        if (ROOT / name).is_file():
+            (target / name).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(ROOT / name, target / name)
 
 
 @functools.cache

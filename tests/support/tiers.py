@@ -1,10 +1,9 @@
 """Selects the tests of a tier by their marks, and skips those that lack something. From the tier
-`ci` on, a skip is a failure. docs/internals/testing.md has the rules."""
+`ci` on, and in all of .ci/run, a skip is a failure. docs/internals/testing.md has the rules."""
 
 import datetime
 import functools
 import os
-import pathlib
 import re
 import shutil
 import unittest
@@ -12,6 +11,7 @@ import zlib
 
 import pytest
 
+from support import journal
 from support.program import ANY_STATUS, build_description, faultline
 
 TIERS = ("quick", "ci", "nightly")
@@ -40,6 +40,10 @@ def includes(config, tier):
     return chosen == "all" or TIERS.index(tier) <= TIERS.index(chosen)
 
 
+def may_skip(config):
+    return not includes(config, "ci") and os.environ.get("FAULTLINE_NO_SKIPS") != "ON"
+
+
 def tier_of(item):
     """The mark that is closest to the test counts."""
     return next((mark.name for mark in item.iter_markers() if mark.name in TIERS), "quick")
@@ -57,7 +61,7 @@ def is_due(item):
     if item.config.getoption("tier") != "nightly":
         return True
     if tier_of(item) != "nightly":
-        return False  # CI has run it on the same sources.
+        return False  # The workflow of CI runs it for each change.
 
     turn = mark.kwargs.get("day", zlib.crc32(item.nodeid.encode()))
     return (day_number() - turn) % mark.kwargs.get("every", 1) == 0
@@ -103,16 +107,13 @@ def pytest_pycollect_makeitem(collector, obj):
 def pytest_make_collect_report(collector):
     report = (yield).get_result()
     missing = report.failed and re.search(r"No module named '(\w+)", str(report.longrepr))
-    if missing and missing[1] in OUTSIDE_MODULES and not includes(collector.config, "ci"):
+    if missing and missing[1] in OUTSIDE_MODULES and may_skip(collector.config):
         report.outcome = "skipped"
         report.longrepr = (str(collector.path), 1, f"needs the Python module {missing[1]}")
 
 
 def pytest_collection_modifyitems(config, items):
-    passed = set()
-    if JOURNAL and os.path.exists(JOURNAL):
-        passed = set(pathlib.Path(JOURNAL).read_text().splitlines())
-
+    passed = journal.read(JOURNAL) if JOURNAL else {}
     chosen, others = [], []
     for item in items:
         runs = includes(config, tier_of(item)) and is_due(item) and item.nodeid not in passed
@@ -132,11 +133,11 @@ def pytest_runtest_setup(item):
 @pytest.hookimpl(hookwrapper=True, tryfirst=True)
 def pytest_runtest_makereport(item):
     report = (yield).get_result()
-    if report.skipped and includes(item.config, "ci"):
+    if report.skipped and not may_skip(item.config):
         report.outcome = "failed"
-        report.longrepr = f"This tier skips nothing. {report.longrepr[2]}"
+        report.longrepr = f"This run skips nothing. {report.longrepr[2]}"
 
     item.has_passed = getattr(item, "has_passed", True) and report.passed
+    item.seconds = getattr(item, "seconds", 0) + report.duration
     if JOURNAL and report.when == "teardown" and item.has_passed:
-        with open(JOURNAL, "a") as journal:
-            print(item.nodeid, file=journal)
+        journal.append(JOURNAL, item.nodeid, item.seconds)

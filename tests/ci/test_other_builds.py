@@ -1,0 +1,64 @@
+"""The checks of CI that need a build of their own, or that read all sources. As tests they join the
+shards, and a run that is resumed leaves out those that have passed."""
+
+import concurrent.futures
+import os
+
+import pytest
+
+from support.program import BUILD, dev
+
+pytestmark = pytest.mark.ci
+
+# The tests of all that parses bytes of peers and disks, shares memory between threads, or waits on
+# fibers.
+SANITIZED = ("lib", "broker", "conformance_real", "conformance_sim")
+# The one part with threads is the real backend.
+THREADED = ("runtime", "asio", "conformance_real")
+# The parsers of bytes that come over the wire or from the disk.
+FUZZED = """protocol_requests record_batch quorum_frames quorum_log metadata_records log_recovery
+    sealed_files compaction group_records transaction_record zookeeper_requests zookeeper_import
+    client_quotas http_request sasl_tokens tls_handshake""".split()
+
+
+def dev_as_ci(*words, **variables):
+    kept = {name: os.environ.get(name, "") for name in ("FAULTLINE_WERROR", "FAULTLINE_CONDA")}
+    dev(*words, variables=kept | {"FAULTLINE_PRESET": BUILD.name} | variables)
+
+
+@pytest.mark.compiles
+def test_unit_tests_and_fuzzers_with_address_sanitizer_and_ubsan():
+    """They share a build. The broker's tests take minutes on one core, so the fuzzers run beside
+    them."""
+    targets = [f"test_{name}" for name in SANITIZED] + [f"fuzz_{name}" for name in FUZZED]
+    dev_as_ci("build", "--app", "dev", *targets)
+
+    tests = "test", "--tier", "ci", "--preset", "dev", "--only", ",".join(SANITIZED)
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        fuzzers = pool.submit(dev_as_ci, "fuzz", "5", *FUZZED)
+        # The search for uses of a stack frame after its return maps memory for each fiber, and more
+        # than doubles the time. The night has it.
+        dev_as_ci(*tests, ASAN_OPTIONS="detect_stack_use_after_return=0")
+        fuzzers.result()
+
+
+@pytest.mark.compiles
+def test_the_real_backend_with_thread_sanitizer():
+    dev_as_ci("test", "--preset", "tsan", "--only", ",".join(THREADED))
+
+
+@pytest.mark.compiles
+def test_the_other_fuzzers_compile_and_replay_their_seeds():
+    names = [line.split("\t")[0] for line in (BUILD / "fuzzers.txt").read_text().splitlines()]
+    dev_as_ci("fuzz", "0", *(name for name in names if name not in FUZZED))
+
+
+@pytest.mark.compiles
+def test_clang_tidy_finds_nothing():
+    dev("lint", "--only", "tidy")
+
+
+@pytest.mark.compiles
+def test_the_other_unit_tests_with_all_cases_of_ci():
+    """`./dev test` has run fewer random cases, and none with the tag [ci]."""
+    dev_as_ci("test", "--tier", "ci", "--unit", "--exclude-regex", f"^({'|'.join(SANITIZED)})$")
