@@ -15,10 +15,17 @@ tree_hash() (
 
 # open_state RUN: sets STATE to the folder in which that run keeps its progress for these sources.
 open_state() {
-  local hash
-  hash=$(tree_hash)
-  STATE=$PWD/build/$1-${hash:0:12}
+  STATE_HASH=$(tree_hash)
+  STATE=$PWD/build/$1-${STATE_HASH:0:12}
   mkdir -p "$STATE"
+  trap drop_state_after_edit EXIT
+}
+
+# What has passed after an edit says nothing of the files as they were before it.
+drop_state_after_edit() {
+  [[ -d $STATE && $(tree_hash) != "$STATE_HASH" ]] || return 0
+  echo "The files have changed during this run, so it cannot be resumed."
+  close_state
 }
 
 # open_journal NAME: from now on, the tests use the journal of that name in STATE.

@@ -14,15 +14,16 @@ pytestmark = pytest.mark.ci
 
 DEV = """#!/usr/bin/env bash
 echo "$*" >>build/commands
+[[ ! -e build/edit || $1 != build ]] || touch edited-during-the-run
 [[ ! -e "build/fail $*" ]] || exit 1
 [[ $* == "test --tier ci"* && ! -e build/forget ]] || exit 0
 export FAULTLINE_TIER=ci
 /usr/bin/python3 -B -m pytest tests --collect-only -qq \\
   --write-ctests=build/CTestTestfile.cmake
-ctest --test-dir build --no-tests=error && [[ ! -e build/crash ]]
+exec ctest --test-dir build --no-tests=error --output-on-failure
 """
 TESTS = """
-import pytest
+import atexit, os, pytest
 from support.program import ROOT
 
 @pytest.mark.ci
@@ -31,6 +32,10 @@ from support.program import ROOT
 def test_it(name):
     with open(ROOT / "build/commands", "a") as commands:
         print(name, file=commands)
+    if (ROOT / f"build/crash {name}").exists():
+        atexit.register(os.abort)
+    if (ROOT / f"build/exit {name}").exists():
+        os._exit(0)
     assert not (ROOT / f"build/fail {name}").exists()
 """
 COMMON = ["lint --only text", "lint --only changed", "build --app release all", "test"]
@@ -63,7 +68,7 @@ class Repository:
     def run(self, *words, status=0):
         """Sets self.commands to what ./dev has done, and self.tests to the tests that ran."""
         self.flag("commands").write_text("")
-        variables = {"XDG_CACHE_HOME": str(self.flag("cache")), "FAULTLINE_SELECTION": ""}
+        variables = {"XDG_CACHE_HOME": str(self.flag("cache"))}
         variables["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
         ran = faultline(*words, program=[self.root / ".ci/run"], variables=variables, status=status)
         self.commands = self.flag("commands").read_text().splitlines()
@@ -124,7 +129,8 @@ def test_all_begins_anew_after_any_change_of_the_files(repository):
     repository.flag("fail test").touch()
     repository.run("--all", status=1)
     (repository.root / "not-yet-added").touch()
-    repository.run("--all", status=1)
+    repository.flag("edit").touch()
+    assert "cannot be resumed" in repository.run("--all", status=1)
     assert repository.commands[1:] == COMMON
 
 
@@ -133,12 +139,38 @@ def test_a_shard_fails_if_one_of_its_tests_was_never_started(repository):
     assert "1 of 1 tests did not pass" in repository.run("shard-1", status=1)
 
 
-def test_a_shard_that_fails_after_its_last_test_runs_again(repository):
-    repository.flag("crash").touch()
+def test_a_process_that_crashes_after_its_test_or_exits_in_it_runs_again(repository):
+    flags = repository.flag("crash a"), repository.flag("exit b")
+    for flag in flags:
+        flag.touch()
     assert "shard-1 has failed earlier" in repository.run("--all", status=1)
-    repository.flag("crash").unlink()
+    for flag in flags:
+        flag.unlink()
     repository.run("--all")
-    assert repository.tests == "abc"
+    assert repository.tests == "ab"
+
+
+@pytest.mark.parametrize(
+    "lines, expected",
+    [
+        ("pytest.importorskip('nope')\ndef test_x(): pass", "This run skips nothing"),
+        ("@pytest.mark.ci\n@pytest.mark.xfail\ndef test_x(): 1 / 0", "This run skips nothing"),
+        (
+            "pytestmark = pytest.mark.nightly\n\n@pytest.mark.ci\ndef test_x(): 1 / 0",
+            "ZeroDivision",
+        ),
+    ],
+    ids=["skipped file", "xfail", "nightly file"],
+)
+def test_no_test_drops_out_unnoticed(repository, lines, expected):
+    repository.times.write_text("")
+    (repository.root / "tests/test_b.py").write_text(f"import pytest\n{lines}\n")
+    assert expected in repository.run("shard-1", status=1)
+
+
+def test_a_damaged_line_of_the_times_is_named(repository):
+    repository.times.write_text("a\t1\n<<<<<<< HEAD\n")
+    assert "times.tsv:2: expected" in repository.run("--list", status=1)
 
 
 def test_recorded_times_replace_the_old_ones_but_not_that_of_a_cold_build(repository):

@@ -10,8 +10,6 @@ from support import journal, shards
 from support.program import BUILD, ROOT, faultline
 from support.shards import SHARD_SECONDS, Group
 
-NO_JOURNAL = {"FAULTLINE_JOURNAL": ""}
-
 
 def random_groups(seed, count):
     draw = random.Random(seed)
@@ -63,11 +61,11 @@ def ctests(folder, tier, **variables):
     listing = (BUILD / "tests/PythonTests.cmake").read_text()
     own = listing.replace(f"{BUILD}/tests/python_tests", f"{folder}/python_tests")
     (folder / "CTestTestfile.cmake").write_text(own)
-    chosen = {"FAULTLINE_TIER": tier, "FAULTLINE_SELECTION": ""} | NO_JOURNAL | variables
+    chosen = {"FAULTLINE_TIER": tier} | variables
     shown = faultline("--show-only=json-v1", program=["ctest"], variables=chosen).json["tests"]
     assert "collect_python_tests" not in [test["name"] for test in shown]
     words = (word for test in shown for word in test["command"])
-    return [word.removeprefix(f"{ROOT}/tests/") for word in words if "::" in word]
+    return [word for word in words if "::" in word]
 
 
 @pytest.mark.ci
@@ -86,6 +84,6 @@ def test_the_quick_tier_and_the_shards_are_all_of_the_tier_ci(folder):
         ran += ctests(folder, "ci", FAULTLINE_SELECTION=str(folder / "selection"))
 
     words = "pytest", "--collect-only", "-q", "--tier=ci"
-    tier = faultline(*words, variables=NO_JOURNAL, **script).stdout.splitlines()
+    tier = faultline(*words, **script).stdout.splitlines()
     assert len(ran) > 800
     assert sorted(ran) == sorted(line for line in tier if "::" in line)

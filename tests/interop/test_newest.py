@@ -12,4 +12,4 @@ def test_the_newest_confluent_kafka():
     faultline(program=[ROOT / "tests/clients/install_newest.sh"])
     files = ROOT / "tests/interop/newest_client.py", ROOT / "tests/interop/test_confluent.py"
     python = ROOT / "build/newest-clients/bin/python"
-    faultline(*files, program=[python, "-B", "-m", "pytest"], variables={"FAULTLINE_JOURNAL": ""})
+    faultline(*files, program=[python, "-B", "-m", "pytest"])

@@ -48,7 +48,6 @@ def test_the_first_build_has_the_hashes_of_the_release():
 def test_plain_cmake_with_make_and_gcc_passes_without_app(clone):
     shutil.rmtree("app")
     options = {"timeout": 7200, "variables": {"CXX": "g++", "CC": "gcc", "FAULTLINE_TIER": "quick"}}
-    options["variables"]["FAULTLINE_JOURNAL"] = ""
     script = "cmake -B build && cmake --build build -j $(nproc) && ctest --test-dir build -j 4"
     faultline(script, program=["sh", "-c"], **options)
     require_same_hashes(clone / "build/cli/faultline")

@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import sys
+import time
 
 import pytest
 
@@ -20,6 +21,8 @@ SLOTS = {"waits": 1, "computes": 2, "compiles": 2 * len(os.sched_getaffinity(0))
 SECONDS_MAX = {"quick": 900, "ci": 1800, "nightly": 7200}
 # A shard names its tests in this file, with their recorded times.
 SELECTION = os.environ.get("FAULTLINE_SELECTION")
+# The tests in this file have passed in an earlier part of the run (.ci/resume.sh).
+JOURNAL = os.environ.get("FAULTLINE_JOURNAL")
 NOTHING_RAN = 77
 skipped_files = []
 
@@ -27,6 +30,15 @@ skipped_files = []
 def pytest_addoption(parser):
     parser.addoption("--write-ctests", type=pathlib.Path, help="with --collect-only")
     parser.addoption("--write-groups", type=pathlib.Path, help="likewise, for the shards")
+    parser.addoption("--write-times", help="add each test that has finished to this file")
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_protocol(item):
+    began = time.monotonic()
+    yield
+    if file := item.config.getoption("write_times"):
+        journal.append(file, {item.nodeid: time.monotonic() - began})
 
 
 def pytest_collectreport(report):
@@ -65,8 +77,8 @@ def groups_of(items):
 
 def ctest_of(group, items, root, seconds):
     name = group.replace("/test_", "/").replace(".py", "").replace("::test_", "::")
-    words = [sys.executable, "-B", "-m", "pytest", "--quiet"]
-    words += [f"{root}/{item.nodeid}" for item in items] or [f"{root}/{group}"]
+    words = [sys.executable, "-B", root / "support/run_group.py", root]
+    words += [item.nodeid for item in items] or [group]
     tier = tier_of(items[0]) if items else "quick"
     kind = kind_of(group, items)
     properties = {
@@ -85,7 +97,7 @@ def ctest_of(group, items, root, seconds):
         properties["RESOURCE_LOCK"] = "port_9092"
 
     def quoted(*texts):
-        return " ".join(f"[=[{text}]=]" for text in texts)
+        return " ".join(f"[====[{text}]====]" for text in texts)
 
     pairs = quoted(*(word for pair in properties.items() for word in pair))
     test = quoted(name)
@@ -96,6 +108,8 @@ def pytest_collection_finish(session):
     if file := session.config.getoption("write_ctests"):
         seconds = journal.read(SELECTION) if SELECTION else {}
         items = [item for item in session.items if not SELECTION or item.nodeid in seconds]
+        passed = journal.read(JOURNAL) if JOURNAL else {}
+        items = [item for item in items if item.nodeid not in passed]
         groups = {name: [] for name in skipped_files} | groups_of(items)
         root = session.config.rootpath
         file.write_text("".join(ctest_of(*group, root, seconds) for group in groups.items()))

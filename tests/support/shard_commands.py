@@ -27,11 +27,7 @@ def collect():
     with tempfile.NamedTemporaryFile() as file:
         words = "tests", "--tier=ci", "--collect-only", "-qq", f"--write-groups={file.name}"
         ran = subprocess.run(
-            [sys.executable, "-B", "-m", "pytest", *words],
-            cwd=ROOT,
-            env=os.environ | {"FAULTLINE_JOURNAL": ""},
-            capture_output=True,
-            text=True,
+            [sys.executable, "-B", "-m", "pytest", *words], cwd=ROOT, capture_output=True, text=True
         )
         if ran.returncode != 0:
             sys.exit(f"{ran.stdout}{ran.stderr}pytest could not collect the tests")
@@ -45,12 +41,15 @@ def failed_tests():
 
 
 def note_results(tests, passed):
-    FAILED.parent.mkdir(parents=True, exist_ok=True)
-    with open(FAILED, "a+") as file:
-        fcntl.flock(file, fcntl.LOCK_EX)  # Another clone may be running a shard.
-        failed = (failed_tests() | tests.keys()) - passed.keys()
-        file.truncate(0)
-        file.writelines(f"{test}\n" for test in sorted(failed))
+    try:
+        FAILED.parent.mkdir(parents=True, exist_ok=True)
+        with open(FAILED, "a+") as file:
+            fcntl.flock(file, fcntl.LOCK_EX)  # Another clone may be running a shard.
+            failed = (failed_tests() | tests.keys()) - passed.keys()
+            file.truncate(0)
+            file.writelines(f"{test}\n" for test in sorted(failed))
+    except OSError as error:
+        print(f"A failure of this shard will not be remembered: {error}", flush=True)
 
 
 def run_tests(tests, journal_file):
@@ -62,15 +61,7 @@ def run_tests(tests, journal_file):
         journal.write(selection, tests)
         variables = {"FAULTLINE_SELECTION": str(selection), "FAULTLINE_JOURNAL": journal_file}
         command = [ROOT / "dev", "test", "--tier", "ci", "--label-exclude", "unit"]
-        status = subprocess.run(command, env=os.environ | variables).returncode
-
-    # pytest can hang or crash after its last test. Then all tests of the shard must run again.
-    noted = journal.read(journal_file)
-    if status != 0 and tests.keys() <= noted.keys():
-        journal.write(
-            pathlib.Path(journal_file), {t: noted[t] for t in noted.keys() - tests.keys()}
-        )
-    return status
+        return subprocess.run(command, env=os.environ | variables).returncode
 
 
 def run(options):
@@ -121,6 +112,8 @@ def print_list(options):
         for test, seconds in sorted(shard.tests.items()):
             if options.text is not None and options.text in test:
                 print(f"  {seconds:6.1f} s  {test}")
+    if options.text and not any(options.text in t for one in numbered.values() for t in one.tests):
+        sys.exit(f"No test of the shards has '{options.text}' in its name.")
 
 
 def record(_):

@@ -11,7 +11,6 @@ import zlib
 
 import pytest
 
-from support import journal
 from support.program import ANY_STATUS, build_description, faultline
 
 TIERS = ("quick", "ci", "nightly")
@@ -22,8 +21,6 @@ FOLDER_NEEDS = {
     "supervisor": ("supervisor",),
 }
 OUTSIDE_MODULES = ("confluent_kafka", "kafka", "kazoo")
-# Each test that has passed is added to this file, and is not run again.
-JOURNAL = os.environ.get("FAULTLINE_JOURNAL")
 
 
 def pytest_addoption(parser):
@@ -42,6 +39,13 @@ def includes(config, tier):
 
 def may_skip(config):
     return not includes(config, "ci") and os.environ.get("FAULTLINE_NO_SKIPS") != "ON"
+
+
+def refuse_skip(report, config):
+    if report.skipped and not may_skip(config):
+        is_xfail = vars(report).pop("wasxfail", None) is not None
+        reason = "An expected failure is a skip too." if is_xfail else report.longrepr[2]
+        report.outcome, report.longrepr = "failed", f"This run skips nothing. {reason}"
 
 
 def tier_of(item):
@@ -83,9 +87,13 @@ def pytest_ignore_collect(collection_path, config):
     installs."""
     if not collection_path.match("test_*.py"):
         return None
-    marks = re.search(r"(?ms)^pytestmark = .*?\n\n", collection_path.read_text())
-    tier = marks and re.search(r"mark\.(ci|nightly)\b", marks[0])
-    return True if tier and not includes(config, tier[1]) else None
+    text = collection_path.read_text()
+    marks = re.search(r"(?ms)^pytestmark = .*?\n\n", text)
+    if not marks or not re.search(r"mark\.(ci|nightly)\b", marks[0]):
+        return None
+    # A nightly file may have a test of CI.
+    tier = "ci" if re.search(r"mark\.ci\b", text) else "nightly"
+    return None if includes(config, tier) else True
 
 
 def pytest_pycollect_makeitem(collector, obj):
@@ -106,6 +114,7 @@ def pytest_pycollect_makeitem(collector, obj):
 @pytest.hookimpl(hookwrapper=True)
 def pytest_make_collect_report(collector):
     report = (yield).get_result()
+    refuse_skip(report, collector.config)
     missing = report.failed and re.search(r"No module named '(\w+)", str(report.longrepr))
     if missing and missing[1] in OUTSIDE_MODULES and may_skip(collector.config):
         report.outcome = "skipped"
@@ -113,10 +122,9 @@ def pytest_make_collect_report(collector):
 
 
 def pytest_collection_modifyitems(config, items):
-    passed = journal.read(JOURNAL) if JOURNAL else {}
     chosen, others = [], []
     for item in items:
-        runs = includes(config, tier_of(item)) and is_due(item) and item.nodeid not in passed
+        runs = includes(config, tier_of(item)) and is_due(item)
         (chosen if runs else others).append(item)
     config.hook.pytest_deselected(items=others)
     items[:] = chosen
@@ -133,11 +141,4 @@ def pytest_runtest_setup(item):
 @pytest.hookimpl(hookwrapper=True, tryfirst=True)
 def pytest_runtest_makereport(item):
     report = (yield).get_result()
-    if report.skipped and not may_skip(item.config):
-        report.outcome = "failed"
-        report.longrepr = f"This run skips nothing. {report.longrepr[2]}"
-
-    item.has_passed = getattr(item, "has_passed", True) and report.passed
-    item.seconds = getattr(item, "seconds", 0) + report.duration
-    if JOURNAL and report.when == "teardown" and item.has_passed:
-        journal.append(JOURNAL, item.nodeid, item.seconds)
+    refuse_skip(report, item.config)
