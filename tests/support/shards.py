@@ -12,7 +12,7 @@ SHARD_SECONDS = 15 * 60
 # new shard too early and not too late.
 UNRECORDED_SECONDS = 30
 # The part of two cores that a test of each kind keeps from others. ctest_list.py assigns the kinds.
-SHARE = {"waits": 0.2, "computes": 0.45, "compiles": 0.9, "serial": 1.0}
+SHARE = {"waits": 0.2, "computes": 0.5, "compiles": 1.0, "serial": 1.0}
 
 
 @dataclasses.dataclass(frozen=True)
