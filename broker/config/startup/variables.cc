@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include <map>
 #include <optional>
 
 #include "base/text.h"
@@ -35,11 +36,6 @@ bool is_service_link(std::string_view name, std::string_view value) {
       name.ends_with("_TCP_ADDR") || name.ends_with("_TCP_PORT") || name.ends_with("_TCP_PROTO");
   return value.starts_with("tcp://") || is_part_of_port || name.ends_with("SERVICE_HOST") ||
          name.find("SERVICE_PORT") != std::string_view::npos;
-}
-
-std::string key_of_variable(std::string_view name) {
-  const std::string dotted = replaced(in_lower_case(name), "_", ".");
-  return replaced(replaced(dotted, "...", "-"), "..", "_");
 }
 
 /// The images write a value into a properties file, so its backslashes are escapes.
@@ -96,25 +92,35 @@ Result<> read_file_variables(Machine& machine) {
   return {};
 }
 
+std::optional<VariableKey> key_of_variable(std::string_view variable, std::string_view value) {
+  if (!variable.starts_with("KAFKA_")) return std::nullopt;
+  const bool has_long_prefix = variable.starts_with("KAFKA_CFG_");
+  const std::string_view name =
+      variable.substr(std::string_view(has_long_prefix ? "KAFKA_CFG_" : "KAFKA_").size());
+  if (name.starts_with("CFG_") || is_for_java(name) || is_service_link(name, value))
+    return std::nullopt;
+  if (!has_long_prefix && is_script_variable(name)) return std::nullopt;
+
+  const std::string dotted = replaced(in_lower_case(name), "_", ".");
+  // The shorter prefix wins, as in Bitnami's image.
+  return VariableKey{replaced(replaced(dotted, "...", "-"), "..", "_"), has_long_prefix ? 0 : 1};
+}
+
 void add_variables(SettingList& settings, const Machine& machine,
                    std::vector<std::string>& warnings) {
-  // The shorter prefix wins, as in Bitnami's image.
-  for (const std::string_view prefix : {"KAFKA_CFG_", "KAFKA_"}) {
-    for (const auto& [variable, text] : machine.variables) {
-      if (!variable.starts_with(prefix)) continue;
-      const std::string name = variable.substr(prefix.size());
-      if (name.starts_with("CFG_") || is_for_java(name) || is_service_link(name, text)) continue;
-      if (prefix == "KAFKA_" && is_script_variable(name)) continue;
-
-      Setting setting{key_of_variable(name), value_of_variable(trimmed(text)), variable};
-      if (setting.value.empty() && !may_be_empty(setting.key)) continue;
-      if (setting.key == "log.dir" && settings.has("log.dirs")) {
-        warnings.push_back(variable +
-                           " has no effect, because log.dirs is set: use KAFKA_LOG_DIRS");
-        continue;
-      }
-      settings.set(std::move(setting));
+  std::multimap<int, Setting> ranked;
+  for (const auto& [variable, text] : machine.variables) {
+    if (const std::optional<VariableKey> named = key_of_variable(variable, text))
+      ranked.emplace(named->rank, Setting{named->key, value_of_variable(trimmed(text)), variable});
+  }
+  for (auto& [rank, setting] : ranked) {
+    if (setting.value.empty() && !may_be_empty(setting.key)) continue;
+    if (setting.key == "log.dir" && settings.has("log.dirs")) {
+      warnings.push_back(setting.origin +
+                         " has no effect, because log.dirs is set: use KAFKA_LOG_DIRS");
+      continue;
     }
+    settings.set(std::move(setting));
   }
 
   for (const char* name : {"KAFKA_KRAFT_CLUSTER_ID", "CLUSTER_ID"}) {

@@ -170,6 +170,15 @@ TEST_CASE(
   CHECK(setup.number(Scope::broker, "offsets.topic.replication.factor") == 1);
 }
 
+TEST_CASE("assess: KAFKA_ overrides KAFKA_CFG_, as in our broker and in Bitnami's image") {
+  const std::string text = GENERATE(
+      "KAFKA_DEFAULT_REPLICATION_FACTOR=1\nKAFKA_CFG_DEFAULT_REPLICATION_FACTOR=3\n",
+      "services:\n  a: {image: bitnami/kafka, environment: [KAFKA_DEFAULT_REPLICATION_FACTOR=1, "
+      "KAFKA_CFG_DEFAULT_REPLICATION_FACTOR=3]}");
+  CAPTURE(text);
+  CHECK(setup_with(Scope::broker, text).text(Scope::broker, "default.replication.factor") == "1");
+}
+
 TEST_CASE("assess: Spring's names, their precedence and Spring's own defaults") {
   const std::string text =
       GENERATE("spring.kafka.properties.acks=1",

@@ -26,12 +26,20 @@ std::string_view image_name(std::string_view image) {
   return image.substr(0, image.find_first_of(":@"));
 }
 
-/// Returns whether the image ignores the variable because of its prefix. Bitnami's image reads
-/// KAFKA_CFG_, while Apache's and Confluent's read KAFKA_.
+/// Returns whether the image ignores the variable because of its prefix. Apache's and Confluent's
+/// images read KAFKA_. Bitnami's reads KAFKA_CFG_, and KAFKA_ only for a fixed list of keys.
 bool is_ignored_by(std::string_view image, std::string_view variable) {
+  constexpr std::string_view aliases_of_bitnami =
+      "advertised.listeners broker.id node.id controller.quorum.voters process.roles listeners "
+      "default.replication.factor delete.topic.enable inter.broker.listener.name log.dirs "
+      "listener.security.protocol.map log.flush.interval.messages log.flush.interval.ms "
+      "log.retention.bytes log.retention.hours log.segment.bytes message.max.bytes num.partitions "
+      "offsets.topic.replication.factor transaction.state.log.min.isr zookeeper.connect "
+      "transaction.state.log.replication.factor";
   const bool has_prefix_of_bitnami = variable.starts_with("KAFKA_CFG_");
   if (image.find("bitnami") != std::string_view::npos)
-    return variable.starts_with("KAFKA_") && !has_prefix_of_bitnami;
+    return variable.starts_with("KAFKA_") && !has_prefix_of_bitnami &&
+           !is_among(name_in_variable(variable).value_or(""), aliases_of_bitnami);
   return has_prefix_of_bitnami &&
          (image.starts_with("apache/") || image.starts_with("confluentinc/"));
 }
@@ -97,6 +105,15 @@ Container container_of(const YamlNode& node, const YamlNode& variables) {
       container.settings.push_back({{}, variable.key + variable.text, "$", variable.line});
   }
 
+  for (Statement& statement : container.settings) {
+    if (!is_ignored_by(container.image, statement.name)) continue;
+    statement.precedence = -2;
+    statement.doubt =
+        "has a prefix that this image does not read: Bitnami's takes KAFKA_CFG_, and the others "
+        "KAFKA_";
+  }
+  remove_overridden_variables(container.settings);
+
   for (const char* key : {"command", "entrypoint", "args"}) {
     container.has_command = container.has_command || node[key].exists();
     std::ranges::move(topics_created_by(node[key]), std::back_inserter(container.of_topics));
@@ -135,12 +152,6 @@ class ContainerReader {
 
     for (Statement statement : container.settings) {
       statement.scope = Scope::broker;
-      if (is_ignored_by(container.image, statement.name)) {
-        statement.precedence = -2;
-        statement.doubt =
-            "has a prefix that this image does not read: Bitnami's takes KAFKA_CFG_, and the "
-            "others KAFKA_";
-      }
       statement.name = name_in_variable(statement.name).value_or(statement.name);
       add_server_setting(std::move(statement), is_broker);
     }

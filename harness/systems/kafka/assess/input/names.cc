@@ -1,8 +1,10 @@
 #include "harness/systems/kafka/assess/input/names.h"
 
 #include <algorithm>
+#include <map>
 
 #include "base/text.h"
+#include "broker/config/startup/variables.h"
 
 namespace faultline::harness::assess {
 namespace {
@@ -16,6 +18,10 @@ constexpr std::string_view neutral_words =
 constexpr std::string_view unmistakable_names =
     "acks enable.idempotence enable.auto.commit auto.offset.reset default.replication.factor "
     "min.insync.replicas unclean.leader.election.enable offsets.topic.replication.factor";
+
+std::optional<startup::VariableKey> variable_key(std::string_view name) {
+  return startup::key_of_variable(name.substr(name.rfind('.') + 1), /*value=*/"");
+}
 
 bool has_word(std::string_view prefix, std::string_view words) {
   const std::string small = in_lower_case(prefix);
@@ -93,14 +99,23 @@ bool remove_prefix(Statement& statement, std::string_view prefix, const std::str
 }  // namespace
 
 std::optional<std::string> name_in_variable(std::string_view name) {
-  name.remove_prefix(name.rfind('.') + 1);
-  if (!name.starts_with("KAFKA_")) return std::nullopt;
-  name.remove_prefix(
-      std::string_view(name.starts_with("KAFKA_CFG_") ? "KAFKA_CFG_" : "KAFKA_").size());
+  // The image's script reads this one, and not the broker. See expand_created_topics().
+  if (name.substr(name.rfind('.') + 1) == "KAFKA_CREATE_TOPICS") return "create.topics";
+  const std::optional<startup::VariableKey> named = variable_key(name);
+  return named ? std::optional(named->key) : std::nullopt;
+}
 
-  std::string dotted = in_lower_case(name);
-  std::ranges::replace(dotted, '_', '.');
-  return dotted;
+void remove_overridden_variables(std::vector<Statement>& statements) {
+  std::map<std::string, int> highest;
+  for (const Statement& statement : statements) {
+    const std::optional<startup::VariableKey> named = variable_key(statement.name);
+    if (named && !statement.value.empty() && statement.doubt.empty())
+      highest[named->key] = std::max(highest[named->key], named->rank);
+  }
+  std::erase_if(statements, [&](const Statement& statement) {
+    const std::optional<startup::VariableKey> named = variable_key(statement.name);
+    return named && named->rank < highest[named->key];
+  });
 }
 
 Statement with_kafka_name(Statement statement, std::optional<Scope> role) {

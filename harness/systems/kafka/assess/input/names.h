@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "harness/systems/kafka/assess/input/settings_file.h"
 
@@ -14,6 +15,8 @@ namespace faultline::harness::assess {
 /// and for KAFKA_CFG_MIN_INSYNC_REPLICAS (Bitnami). A path may precede the name. Returns nothing if
 /// `name` is not such a variable.
 std::optional<std::string> name_in_variable(std::string_view name);
+/// Removes the variables that another of `statements` overrides, by the rule of our own broker.
+void remove_overridden_variables(std::vector<Statement>& statements);
 
 /// Returns the statement with any known prefix removed from its name, and with the scope that the
 /// prefix implies. `role` comes from the command-line option that gave the file.

@@ -107,6 +107,7 @@ Result<SettingsFile> read_settings_file(std::string_view name, std::string_view 
   SettingsFile file = TRY(read_format(name, plain, role));
   add_defaults_of_libraries(file);
   translate_spring_names(file);
+  remove_overridden_variables(file.statements);
   for (Statement& statement : file.statements)
     statement = with_kafka_name(std::move(statement), role);
   expand_created_topics(file);
