@@ -101,6 +101,9 @@ struct ShareDeadLetter {
 struct ShareSubscription {
   PartitionIndex partition{};
   std::int64_t from = 0;  // The group must finish each record from this offset on.
+  /// Whether the log may lose committed records, or the group its state. Any record may then come
+  /// again, and only those that the log has at the end must be finished.
+  bool may_lose_records = false;
 };
 
 struct ShareGroupHistory {

@@ -127,6 +127,10 @@ inline constexpr Bug kafka_19954{
 inline constexpr Bug kafka_19859{
     "kafka-19859", "when the log's start moves, a share-partition's start offset moves too far",
     "it passes only finished records and those that have left the log"};
+inline constexpr Bug queue_ignores_truncation{
+    "queue-ignores-truncation",
+    "a share group keeps its offsets when the log loses records, and skips those that replace them",
+    "its state has the leader epochs of its log, and goes back to where the logs differ"};
 inline constexpr Bug tombstone_dropped_early{
     "tombstone-dropped-early", "compaction drops a tombstone at once",
     "compaction keeps a tombstone for delete.retention.ms"};
@@ -200,6 +204,7 @@ inline constexpr std::array of_broker{&kip_101,
                                       &kafka_19476,
                                       &kafka_19954,
                                       &kafka_19859,
+                                      &queue_ignores_truncation,
                                       &tombstone_dropped_early,
                                       &compaction_past_last_stable,
                                       &aborted_record_supersedes,
@@ -228,7 +233,19 @@ inline constexpr Bug majority_founds{
     "empty containers found a cluster as soon as they are a majority of the voters",
     "they found one only if all voters are new"};
 
-inline constexpr std::array of_broker_operations{&majority_founds, &unknown_log_erased,
-                                                 &taken_name_erased, &inventory_not_read};
+inline constexpr Bug address_is_identity{
+    "address-is-identity",
+    "a container with ZooKeeper that returns at a new address is refused as a possible copy",
+    "holding the znode of its id confirms the move"};
+inline constexpr Bug older_copy_registers{
+    "older-copy-registers", "any copy of a volume may take the place of a broker that has stopped",
+    "ZooKeeper has the volume's generation, and an older one is refused"};
+inline constexpr Bug ready_before_replicas{
+    "ready-before-replicas", "a container is ready as soon as it is registered and votes",
+    "it also waits until its replicas are in sync"};
+
+inline constexpr std::array of_broker_operations{
+    &majority_founds,    &address_is_identity, &older_copy_registers, &ready_before_replicas,
+    &unknown_log_erased, &taken_name_erased,   &inventory_not_read};
 
 }  // namespace faultline::bugs

@@ -1,6 +1,7 @@
 // The cluster key of nodes in containers (docs/broker/founding.md).
 #pragma once
 
+#include <optional>
 #include <string_view>
 
 #include "base/cluster_key.h"
@@ -10,6 +11,15 @@ namespace faultline {
 /// The key of an unprotected cluster, which everybody knows. It keeps nobody out, but it tells
 /// nodes from ordinary clients, so that ACLs, quotas and limits still apply to those.
 inline constexpr ClusterKey well_known_key{};
+
+/// Returns the key that the operator has given: the mounted one, or else the one in the data
+/// directory, unless that is the `own` key which the node has made as a cluster of one.
+inline std::optional<ClusterKey> given_key(const std::optional<ClusterKey>& mounted,
+                                           const std::optional<ClusterKey>& stored,
+                                           const std::optional<ClusterKey>& own) {
+  if (mounted) return mounted;
+  return stored == own ? std::nullopt : stored;
+}
 
 inline constexpr const char* mounted_key_path = "/run/secrets/faultline-cluster-key";
 inline constexpr const char* mounted_key_variable = "FAULTLINE_CLUSTER_KEY_FILE";

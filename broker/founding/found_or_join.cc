@@ -6,6 +6,7 @@
 
 #include "broker/founding/container_file.h"
 #include "broker/founding/inquiry.h"
+#include "broker/founding/wait_log.h"
 #include "broker/node/format.h"
 #include "broker/protocol/messages/add_raft_voter.h"
 #include "broker/protocol/messages/remove_raft_voter.h"
@@ -22,24 +23,6 @@ constexpr TracePoint has_joined{"node.joined", TraceLevel::notice};
 
 constexpr Duration round_pause = 100ms;
 constexpr std::int32_t voter_change_timeout_ms = 2000;
-
-/// Logs why a node waits, but not during a usual start, and then rarely.
-class WaitLog {
- public:
-  WaitLog(Env& env, const TracePoint& point) : env_(env), point_(point) {}
-
-  void note(const std::string& why) {
-    if (!due_) due_ = after(env_.clock.now(), 3s);
-    if (env_.clock.now() < *due_) return;
-    env_.trace.emit(point_, {{"why", why}});
-    due_ = after(env_.clock.now(), 15s);
-  }
-
- private:
-  Env& env_;
-  const TracePoint& point_;
-  std::optional<Time> due_;
-};
 
 Result<bool> has_remains(Env& env, const std::vector<FurtherDisk>& further, Time deadline) {
   const Result<> has_no_logs = check_has_no_logs(env.disk, deadline);
@@ -129,9 +112,11 @@ Result<> request_change(Env& env, Broker& broker, Request request, const raft::R
 
 /// Makes one change of the voters. `logged` keeps the address of the removed voter, which the other
 /// nodes are known to use.
-Result<> move_vote(Env& env, Broker& broker, const Endpoint& listed,
+Result<> move_vote(Env& env, Broker& broker, const KnownNodes& known,
                    std::optional<Endpoint>& logged) {
   quorum::Node& node = broker.quorum();
+  const Voters wanted = known.voters();
+  const Endpoint& listed = wanted.at(broker.node_id());
   const raft::ReplicaKey self = node.core().self();
   if (!node.core().leader()) return Error(Errc::timed_out, "this node knows no leader");
   if (node.core().is_voter()) return {};
@@ -143,6 +128,13 @@ Result<> move_vote(Env& env, Broker& broker, const Endpoint& listed,
     if (address && node.check_address(self, *address)) logged = *address;
     if (!logged) TRY(node.check_address(self, listed));
     return request_change(env, broker, protocol::RemoveRaftVoterRequest(), former.key);
+  }
+
+  // A larger quorum is an operator's, and keeps its voters.
+  for (const raft::Voter& voter : raft::VoterSet(node.core().voters())) {
+    if (known.has_all_voters && node.core().voters().size() == wanted.size() &&
+        !wanted.contains(voter.key.node.value()))
+      return request_change(env, broker, protocol::RemoveRaftVoterRequest(), voter.key);
   }
 
   const Endpoint address = logged.value_or(listed);
@@ -183,10 +175,9 @@ Result<> claim_vote(Env& env, Broker& broker, const KnownNodes& known) {
   WaitLog log(env, waits_for_vote);
   std::optional<Endpoint> logged;
   for (;;) {
-    const Voters wanted = known.voters();
-    const bool is_due = lacks_vote(broker, wanted);
+    const bool is_due = lacks_vote(broker, known.voters());
     if (is_due) {
-      const Result<> moved = move_vote(env, broker, wanted.at(broker.node_id()), logged);
+      const Result<> moved = move_vote(env, broker, known, logged);
       if (!moved) log.note(to_string(moved.error()));
     }
     TRY(sleep_until(after(env.clock.now(), is_due ? round_pause : 5 * round_pause)));

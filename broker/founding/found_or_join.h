@@ -14,6 +14,8 @@ namespace faultline::founding {
 struct KnownNodes {
   std::function<Voters()> voters = {};
   std::function<Voters()> witnesses = [] { return Voters(); };  // See decide().
+  /// Whether no other node should vote. Otherwise an operator may have added further voters.
+  bool has_all_voters = false;
 };
 
 /// Asks the voters until this node can found or join their cluster, and then formats its directory.
@@ -28,7 +30,8 @@ Result<std::string> found_or_join(Env& env, const BrokerConfig& config, const Kn
 bool lacks_vote(Broker& broker, const Voters& voters);
 
 /// Makes this node a voter whenever it should be one, and first removes the vote of its lost
-/// directory (as controller.quorum.auto.join.enable of KIP-853). Errors: cancelled.
+/// directory, or of the node that it replaces (as controller.quorum.auto.join.enable of KIP-853).
+/// Errors: cancelled.
 Result<> claim_vote(Env& env, Broker& broker, const KnownNodes& known);
 
 }  // namespace faultline::founding

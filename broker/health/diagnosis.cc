@@ -498,6 +498,42 @@ void check_transactions(const Observation& seen, Problems& problems) {
                       {partitions.begin(), partitions.end()}});
 }
 
+void check_queues(const Observation& seen, Problems& problems) {
+  for (const auto& [broker, queues] : seen.stopped_queues) {
+    for (const protocol::StoppedQueue& queue : queues) {
+      const TopicPartition partition{queue.topic, queue.partition};
+      problems.push_back(
+          {"stopped_queue",
+           Severity::critical,
+           fmt::format("share group {} cannot finish the records of {}, because {}", queue.group,
+                       to_string(partition), queue.why),
+           "remove that cause, and the group goes on by itself; to drop records that wait for a "
+           "dead letter, unset the group's errors.deadletterqueue.topic.name",
+           {broker},
+           {partition}});
+    }
+  }
+}
+
+void check_elections(const Observation& seen, Problems& problems) {
+  if (seen.unclean_elections.empty()) return;
+  std::vector<TopicPartition> partitions;
+  Duration newest = Duration::max();
+  for (const auto& [partition, age] : seen.unclean_elections) {
+    partitions.push_back(partition);
+    newest = std::min(newest, age);
+  }
+  problems.push_back(
+      {recent_unclean_election,
+       Severity::warning,
+       fmt::format(
+           "{} had an unclean election, the last {} s ago: acknowledged records may be lost",
+           counted(partitions.size(), "partition"), newest / 1s),
+       "check whether producers have to send records again; this is reported for five minutes",
+       {},
+       partitions});
+}
+
 // Metadata omits the topics that a client may not describe, and the quorum is hidden too. So a
 // cluster that denies everything would otherwise look like an empty, healthy one.
 void check_access(const Observation& seen, Problems& problems) {
@@ -530,6 +566,8 @@ std::vector<Problem> diagnose(const Observation& seen) {
   check_repairs(seen, problems);
   check_partitions(seen, problems);
   check_transactions(seen, problems);
+  check_queues(seen, problems);
+  check_elections(seen, problems);
   check_quorum_ports(seen, problems);
   check_tls(seen, problems);
 

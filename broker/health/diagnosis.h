@@ -2,12 +2,16 @@
 // cluster has reported.
 #pragma once
 
+#include <string_view>
 #include <vector>
 
 #include "broker/health/observation.h"
 #include "health/problem.h"
 
 namespace faultline::health {
+
+/// The id of the one problem that is about the past, and so does not forbid stopping a node.
+inline constexpr std::string_view recent_unclean_election = "recent_unclean_election";
 
 /// Returns critical problems first, and causes before their effects. Each partition is listed only
 /// under its worst state.

@@ -79,6 +79,15 @@ class Observer {
       seen_.full_directories[broker] = status->full_directories;
       seen_.full_limits[broker] = status->full_limits;
       seen_.strays[broker] = status->strays;
+      seen_.stopped_queues[broker] = status->stopped_queues;
+      for (const auto& [topic, partition, age_ms] : status->unclean_elections) {
+        // A deleted topic has nothing left to check.
+        if (!seen_.topics.contains(topic)) continue;
+        const std::chrono::milliseconds age(std::clamp<std::int64_t>(age_ms, 0, INT32_MAX));
+        Duration& known =
+            seen_.unclean_elections.try_emplace({topic, partition}, age).first->second;
+        known = std::min<Duration>(known, age);
+      }
       if (status->is_quorum_port_open) seen_.open_quorum_ports.insert(broker);
     }
   }
@@ -100,6 +109,7 @@ class Observer {
     seen_.directories.erase(broker);
     seen_.full_limits.erase(broker);
     seen_.strays.erase(broker);
+    seen_.stopped_queues.erase(broker);
     seen_.open_quorum_ports.erase(broker);
   }
 

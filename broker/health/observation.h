@@ -32,6 +32,9 @@ struct Observation {
   std::map<std::int32_t, std::vector<std::string>> full_directories;
   std::map<std::int32_t, std::vector<protocol::FullLimit>> full_limits;
   std::map<std::int32_t, std::vector<protocol::Strays>> strays;
+  std::map<std::int32_t, std::vector<protocol::StoppedQueue>> stopped_queues;
+  /// The age of each partition's last one, as far as a broker still reports it.
+  std::map<TopicPartition, Duration> unclean_elections;
   std::set<std::int32_t> open_quorum_ports;
   std::vector<protocol::TlsFinding> tls_findings;
   /// The leader in this description is -1 if no leader has responded.

@@ -104,7 +104,7 @@ class ChangeFinder {
                                  metadata::contains(before.elr, after.leader);
     if (!after.recovering || had_all_records) return;
     add(ChangeKind::unclean_election, after.leader, topic, after.partition);
-    ++found.unclean_elections;
+    found.unclean_elections.push_back({topic, after.partition});
   }
 
   void compare_in_sync_sets(const metadata::PartitionRecord& before,

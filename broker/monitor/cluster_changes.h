@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "base/topic_partition.h"
 #include "broker/config/broker_config.h"
 #include "broker/metadata/image.h"
 
@@ -52,7 +53,7 @@ struct ClusterChanges {
   // all brokers counts each change once.
   std::int64_t own_isr_shrinks = 0;
   std::int64_t own_isr_expands = 0;
-  std::int64_t unclean_elections = 0;
+  std::vector<TopicPartition> unclean_elections;
 
   /// Checks only the first summary, because broker changes sort before all other kinds.
   bool has_broker_changes() const {

@@ -134,7 +134,10 @@ void ClusterReporter::take(Broker& broker, const std::vector<metadata::Record>& 
 
   counts_.isr_shrinks += changes.own_isr_shrinks;
   counts_.isr_expands += changes.own_isr_expands;
-  if (is_active_controller(broker)) counts_.unclean_elections += changes.unclean_elections;
+  if (is_active_controller(broker))
+    counts_.unclean_elections += std::ssize(changes.unclean_elections);
+  for (const TopicPartition& partition : changes.unclean_elections)
+    broker.unclean_elections().add(partition, env_.clock.now());
 
   if (changes.summaries.empty()) return;
   // Broker changes are written at once, separately from earlier changes. Other changes wait for the

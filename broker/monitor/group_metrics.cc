@@ -8,6 +8,7 @@
 #include "broker/metadata/topic_name.h"
 #include "broker/monitor/metrics.h"
 #include "broker/node/partition_ends.h"
+#include "broker/node/share_lags.h"
 
 namespace faultline {
 namespace {
@@ -22,24 +23,25 @@ struct Commits {
     monitor::Labels labels;
     std::int64_t offset = 0;
     PartitionEnds::const_iterator end;
-    std::optional<std::int64_t> share_progress;  // Only a share group has it.
   };
 
   std::deque<Commit> all;
   PartitionEnds ends;
+  std::deque<monitor::Labels> share_labels;  // One for each of `share_lags`.
+  std::deque<ShareLag> share_lags;
   std::size_t bytes = 0;
   std::size_t left_out = 0;
 
-  void add(const monitor::Labels& of_group, const TopicPartition& partition, std::int64_t offset,
-           std::optional<std::int64_t> share_progress = {}) {
+  /// Returns nothing if the page is full.
+  std::optional<monitor::Labels> new_line(const monitor::Labels& of_group,
+                                          const TopicPartition& partition) {
     const std::size_t more = bytes_per_commit + of_group.text().size() + partition.topic.size();
     if (bytes + more > commit_bytes_max) {
       ++left_out;
-      return;
+      return std::nullopt;
     }
     bytes += more;
-    all.push_back({of_group.with("topic", partition.topic).with("partition", partition.partition),
-                   offset, ends.try_emplace(partition).first, share_progress});
+    return of_group.with("topic", partition.topic).with("partition", partition.partition);
   }
 };
 
@@ -59,7 +61,9 @@ void read_group(const group::GroupMachine& machine, const std::string& id,
     const std::optional<group::OffsetValue>& committed = next->second.committed;
     if (!committed || committed->offset < 0 || !group::topic_lives(last.topic, *committed, image))
       continue;
-    commits.add(of_group, last, committed->offset);
+    if (std::optional<monitor::Labels> labels = commits.new_line(of_group, last))
+      commits.all.push_back(
+          {*std::move(labels), committed->offset, commits.ends.try_emplace(last).first});
   }
 }
 
@@ -75,9 +79,12 @@ void read_share_group(const group::GroupMachine& machine, const std::string& id,
 
     const group::ShareStateValue& state = next->second;
     const metadata::TopicImage* topic = image.topic(last.topic_id);
-    if (topic != nullptr && state.start_offset != group::no_start_offset)
-      commits.add(of_group, {topic->name, last.partition}, state.start_offset,
-                  group::progress_offset(state));
+    if (topic == nullptr || state.start_offset == group::no_start_offset) continue;
+    const TopicPartition partition{topic->name, last.partition};
+    if (std::optional<monitor::Labels> labels = commits.new_line(of_group, partition)) {
+      commits.share_labels.push_back(*std::move(labels));
+      commits.share_lags.push_back({partition, group::position_of(state)});
+    }
   }
 }
 
@@ -106,6 +113,7 @@ void write_group_metrics(monitor::MetricsPage& page, Broker& broker, Env& env) {
   Commits commits;
   read_commits(broker, commits);
   find_ends(broker, env, commits.ends);
+  find_share_lags(broker, env, commits.share_lags);
 
   monitor::Metric& offsets =
       page.gauge("kafka_consumergroup_current_offset", "The offset that a group has committed.");
@@ -120,12 +128,15 @@ void write_group_metrics(monitor::MetricsPage& page, Broker& broker, Env& env) {
 
   for (; !commits.all.empty(); commits.all.pop_front()) {
     const Commits::Commit& commit = commits.all.front();
-    const bool is_shared = commit.share_progress.has_value();
-    const std::int64_t done = commit.share_progress.value_or(commit.offset);
-    (is_shared ? starts : offsets).add(commit.offset, commit.labels);
+    offsets.add(commit.offset, commit.labels);
     if (const std::optional<std::int64_t>& end = commit.end->second)
-      (is_shared ? share_lag : lag).add(std::max<std::int64_t>(*end - done, 0), commit.labels);
+      lag.add(std::max<std::int64_t>(*end - commit.offset, 0), commit.labels);
     maybe_yield();
+  }
+  for (std::size_t i = 0; i < commits.share_lags.size(); ++i, maybe_yield()) {
+    const ShareLag& one = commits.share_lags[i];
+    starts.add(one.position.start_offset, commits.share_labels[i]);
+    if (one.lag) share_lag.add(*one.lag, commits.share_labels[i]);
   }
 
   page.gauge("faultline_consumergroup_offsets_left_out",

@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "broker/config/container_key.h"
+#include "broker/node/awaited_replicas.h"
 #include "runtime/companions.h"
 
 namespace faultline {
@@ -37,7 +38,8 @@ Result<> BrokerMonitor::listen() {
   return address ? endpoint_.listen(*address) : Result<>();
 }
 
-Result<> BrokerMonitor::run(Broker& broker, Event& stop, const ReadSettings& read_settings) {
+Result<> BrokerMonitor::run(Broker& broker, Event& stop, const ReadSettings& read_settings,
+                            const std::function<std::string(Broker&)>& awaited) {
   env_.trace.emit(node_started, {{"node", broker.node_id()},
                                  {"roles", config_.process_roles},
                                  {"cluster", broker.cluster_id()}});
@@ -67,6 +69,8 @@ Result<> BrokerMonitor::run(Broker& broker, Event& stop, const ReadSettings& rea
     parts.start("advertised addresses", [&] { return advertised_.run(broker); });
   parts.start("next start", [&] { return next_start_.run(broker, read_settings); });
   parts.start("findings", [&] { return publish_findings(broker); });
+  if (config_.has_broker_role() && !config_.metrics_listener.empty())
+    parts.start("copies", [&] { return await_copies(broker, awaited); });
   parts.start("metrics", [&] { return endpoint_.serve(server); });
 
   TRY(stop.wait());
@@ -84,6 +88,15 @@ Result<> BrokerMonitor::publish_findings(Broker& broker) {
     }
     broker.quorum().publish_findings(std::move(found));
     TRY(sleep_until(after(env_.clock.now(), publish_interval)));
+  }
+}
+
+Result<> BrokerMonitor::await_copies(Broker& broker,
+                                     const std::function<std::string(Broker&)>& awaited) {
+  TRY(broker.wait_ready(no_deadline));
+  for (;;) {
+    awaited_ = awaited ? awaited(broker) : awaited_replicas(broker);
+    TRY(sleep_until(awaited_.empty() ? no_deadline : after(env_.clock.now(), publish_interval)));
   }
 }
 
@@ -113,7 +126,7 @@ std::string BrokerMonitor::why_not_ready(Broker& broker, const Event& stop) cons
            "longer than its session";
   return broker.lifecycle().fenced() || !broker.image().active(broker.node_id())
              ? "the broker is fenced"
-             : "";
+             : awaited_;
 }
 
 // Partition and group metrics are omitted until the node has caught up. With old metadata, it would

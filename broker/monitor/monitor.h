@@ -26,12 +26,14 @@ class BrokerMonitor {
   /// Whether run() has anything to do.
   bool is_wanted() const { return config_.reports_changes || !config_.metrics_listener.empty(); }
   /// Watches `broker` until the calling fiber is cancelled. Call this function only once. Requires:
-  /// this object outlives `broker`. Errors: cancelled.
-  Result<> run(Broker& broker, Event& stop, const ReadSettings& read_settings);
+  /// this object outlives `broker`. `awaited` is BrokerWatch::awaited. Errors: cancelled.
+  Result<> run(Broker& broker, Event& stop, const ReadSettings& read_settings,
+               const std::function<std::string(Broker&)>& awaited);
 
  private:
   std::string why_not_ready(Broker& broker, const Event& stop) const;
   Result<> publish_findings(Broker& broker);
+  Result<> await_copies(Broker& broker, const std::function<std::string(Broker&)>& awaited);
   void write_metrics(monitor::MetricsPage& page, Broker& broker);
 
   Env& env_;
@@ -41,6 +43,9 @@ class BrokerMonitor {
   NodeMetrics node_;
   AdvertisedAddresses advertised_;
   NextStart next_start_;
+  /// What the broker has yet to get after its start. Once it is empty it stays so, because a broker
+  /// that falls behind later still serves its clients.
+  std::string awaited_ = "the broker has not compared its replicas yet";
   monitor::HttpEndpoint endpoint_;
 };
 

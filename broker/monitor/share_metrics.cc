@@ -27,6 +27,9 @@ void write_share_metrics(monitor::MetricsPage& page, Broker& broker) {
   page.gauge("faultline_share_locked_records", "Records that members hold.").add(locked);
   page.gauge("faultline_share_pending_dead_letters", "Records that wait for their dead letter.")
       .add(archiving);
+  page.gauge("faultline_share_stopped_partitions",
+             "Share-partitions whose dead letters or state cannot be written; at most 100.")
+      .add(shares.stopped_queues().size());
 
   const share::Commons& commons = shares.commons();
   monitor::Metric& records =

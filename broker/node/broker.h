@@ -33,6 +33,7 @@
 #include "broker/node/peer_connections.h"
 #include "broker/node/producer_ids.h"
 #include "broker/node/tls_check.h"
+#include "broker/node/unclean_elections.h"
 #include "broker/replica/replicas.h"
 #include "quorum/node/node.h"
 #include "reserve/disk_reserve.h"
@@ -119,6 +120,7 @@ class Broker {
   /// Returns nullptr if authorizer.class.name is not set.
   const acl::Authorizer* authorizer() const { return authorizer_ ? &*authorizer_ : nullptr; }
   Loggers& loggers() { return loggers_; }
+  UncleanElections& unclean_elections() { return unclean_elections_; }
   /// Returns nullptr if metrics.listener is not set; nothing is counted then.
   Meters* meters() { return meters_.get(); }
 
@@ -189,6 +191,7 @@ class Broker {
   BrokerConfig in_force_;
   std::vector<ListenerConfig> listeners_;
   Loggers loggers_;
+  UncleanElections unclean_elections_;
   std::unique_ptr<Meters> meters_;
   control::MetadataLog metadata_;
   ListenerTls tls_{env_, config_, metadata_.image()};

@@ -4,6 +4,7 @@
 //   meta.copy                  the same with a checksum, from the first start on
 //   cluster.key                the cluster's key (cli/node/key_file.h)
 //   container                  only if a container began it (broker/founding/container_file.h)
+//   roster                     only with zookeeper.connect (broker/registry/broker_registry.h)
 //   last-clock                 the time at which the broker last ran (clock_file.h)
 //   quorum/                    the metadata quorum's (quorum/store)
 //   TOPIC-INDEX/, deleted~ID/  the logs of partitions (broker/replica/partition_directories.h)

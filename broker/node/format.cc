@@ -35,6 +35,13 @@ raft::ReplicaKey replica_key(std::int32_t node, const Uuid& directory) {
   return {raft::NodeId(node), quorum::wire::directory_of(directory)};
 }
 
+StorageFormat format_among(const raft::VoterSet& voters, std::int32_t node_id,
+                           std::string cluster_id, const Uuid& new_directory) {
+  const raft::Voter* own = voters.find(raft::NodeId(node_id));
+  if (own == nullptr) return {node_id, std::move(cluster_id), new_directory, raft::VoterSet()};
+  return {node_id, std::move(cluster_id), quorum::wire::uuid_of(own->key.directory), voters};
+}
+
 Result<> format_storage(Env& env, const StorageFormat& format, Duration disk_timeout) {
   const auto deadline = [&] { return after(env.clock.now(), disk_timeout); };
   if (format.cluster_id.empty() || format.directory_id.is_zero())

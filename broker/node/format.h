@@ -34,6 +34,11 @@ struct StorageFormat {
   bool holds_metadata = true;
 };
 
+/// Returns the format of one node of a cluster with these initial voters. A listed node gets its
+/// listed directory id. Any other gets `new_directory`, and learns the voters from the quorum.
+StorageFormat format_among(const raft::VoterSet& voters, std::int32_t node_id,
+                           std::string cluster_id, const Uuid& new_directory);
+
 /// Formats the directory durably. After a crash during the call, the directory counts as never
 /// formatted. Suspends.
 /// Errors: already_exists (the directory has an identity); invalid_argument; any disk error.

@@ -15,6 +15,7 @@
 #include "broker/server/handlers/quotas/handlers.h"
 #include "broker/server/handlers/share/handlers.h"
 #include "broker/server/handlers/transactions/handlers.h"
+#include "broker/share/manager.h"
 
 namespace faultline {
 namespace {
@@ -281,6 +282,19 @@ Result<> with_reason(const Result<>& waited, std::string_view reason) {
 }
 
 }  // namespace
+
+Dispatcher::Dispatcher(Env& env, Broker& broker)
+    : env_(env),
+      broker_(broker),
+      quotas_(env, broker.config_in_force(), broker.image()),
+      fetch_sessions_(env, broker.config()) {
+  if (broker.config().has_broker_role())
+    broker.shares().charge_letters_with(std::bind_front(&BrokerQuotas::charge_letters, &quotas_));
+}
+
+Dispatcher::~Dispatcher() {
+  if (broker_.config().has_broker_role()) broker_.shares().charge_letters_with({});
+}
 
 Result<const metadata::ClusterImage*> Dispatcher::current_metadata() {
   if (broker_.quorum().is_left_out()) return left_out_error();

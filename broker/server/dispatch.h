@@ -10,11 +10,8 @@ namespace faultline {
 
 class Dispatcher : public RequestStarter {
  public:
-  Dispatcher(Env& env, Broker& broker)
-      : env_(env),
-        broker_(broker),
-        quotas_(env, broker.config_in_force(), broker.image()),
-        fetch_sessions_(env, broker.config()) {}
+  Dispatcher(Env& env, Broker& broker);
+  ~Dispatcher() override;
 
   quorum::Authenticator& authenticator() override { return broker_.quorum().authenticator(); }
   Meters* meters() override { return broker_.meters(); }

@@ -23,7 +23,8 @@ Result<> serve(Env& env, Broker& broker, BrokerMonitor& monitor, Event& stop,
   Event responded;
   Companions parts(env.tasks);
   if (monitor.is_wanted())
-    parts.start("monitor", [&] { return monitor.run(broker, stop, watch.read_settings); });
+    parts.start("monitor",
+                [&] { return monitor.run(broker, stop, watch.read_settings, watch.awaited); });
   parts.start("broker", [&] { return broker.run(); });
   if (controllers) parts.start("controller listener", [&] { return controllers->run(); });
   if (broker.config().has_broker_role()) {

@@ -19,6 +19,9 @@ struct BrokerWatch {
   std::function<void(Broker&)> on_opened = {};
   /// Called when the broker is registered and unfenced, and so can serve clients.
   std::function<void(Broker&, const BrokerServer&)> on_ready = {};
+  /// Says what a started broker has yet to get before the next node may go, or returns an empty
+  /// text. `/ready` waits for that. Without it, those are the broker's replicas. Must not suspend.
+  std::function<std::string(Broker&)> awaited = {};
   /// Called before an opened broker is destroyed, which may take a while. The broker must not be
   /// used after this call.
   std::function<void()> on_going = {};

@@ -3,6 +3,8 @@
 #include "broker/config/container_key.h"
 #include "broker/founding/container_file.h"
 #include "broker/founding/inquiry.h"
+#include "broker/founding/wait_log.h"
+#include "broker/node/awaited_replicas.h"
 #include "quorum/wire/frame.h"
 #include "runtime/companions.h"
 
@@ -11,6 +13,7 @@ namespace {
 
 constexpr TracePoint runs_unprotected{"node.unprotected", TraceLevel::warning};
 constexpr TracePoint cluster_grows{"node.cluster_grows", TraceLevel::notice};
+constexpr TracePoint waits_for_replicas{"node.waits_for_replicas", TraceLevel::warning};
 constexpr TracePoint cannot_grow{"node.cannot_be_joined", TraceLevel::warning};
 
 using ContainerState = founding::ContainerFile::State;
@@ -170,10 +173,9 @@ class ContainerNode {
 
     BrokerWatch watch = with_companion(
         [&](Broker& broker) { return founding::claim_vote(env_, broker, host_.known); });
+    watch.awaited = [&](Broker& broker) { return awaited(broker); };
     watch.on_ready = [&](Broker& broker, const BrokerServer& server) {
-      const auto votes = [&] { return !founding::lacks_vote(broker, host_.known.voters()); };
-      if (broker.metadata().wait_until(votes, no_deadline) && watch_.on_ready)
-        watch_.on_ready(broker, server);
+      if (wait_until_complete(broker) && watch_.on_ready) watch_.on_ready(broker, server);
     };
     if (config_.cluster_key == well_known_key) {
       watch.read_key = {};
@@ -181,6 +183,25 @@ class ContainerNode {
     }
     Env env = env_for("member");
     return run_broker(env, config_, stop_, watch, further_);
+  }
+
+  std::string awaited(Broker& broker) const {
+    if (founding::lacks_vote(broker, host_.known.voters())) return "the node does not vote yet";
+    std::string why = awaited_replicas(broker);
+    return why.empty() && host_.awaited ? host_.awaited(broker) : why;
+  }
+
+  /// Errors: cancelled.
+  Result<> wait_until_complete(Broker& broker) {
+    // claim_vote() logs why the vote is missing.
+    const auto votes = [&] { return !founding::lacks_vote(broker, host_.known.voters()); };
+    TRY(broker.metadata().wait_until(votes, no_deadline));
+    founding::WaitLog log(env_, waits_for_replicas);
+    for (std::string why = awaited(broker); !why.empty(); why = awaited(broker)) {
+      log.note(why);
+      TRY(sleep_until(after(env_.clock.now(), 50ms)));
+    }
+    return {};
   }
 
   BrokerWatch with_companion(std::function<Result<>(Broker&)> added) const {

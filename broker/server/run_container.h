@@ -19,6 +19,8 @@ struct ContainerHost {
   std::function<Result<ClusterKey>()> own_key;
   /// Unless its voters are set, they are those of the settings.
   founding::KnownNodes known = {};
+  /// Like BrokerWatch::awaited, for what the node needs besides its vote and its replicas.
+  std::function<std::string(Broker&)> awaited = {};
 };
 
 /// Returns the key of a node that is one of several: `config.cluster_key`, or else the well-known
@@ -26,7 +28,8 @@ struct ContainerHost {
 Result<ClusterKey> key_among_nodes(const BrokerConfig& config);
 
 /// `config.cluster_key` is the key that the operator has given, if any. The callbacks of `watch`
-/// are called again after a restart of the broker. A voter is ready only once it has its vote.
+/// are called again after a restart of the broker. A node is ready only once it has its vote, and
+/// its replicas are in sync.
 /// Errors: as run_broker(), key_among_nodes() and founding::found_or_join().
 Result<> run_container(Env& env, const BrokerConfig& config, const ContainerHost& host, Event& stop,
                        const BrokerWatch& watch, const std::vector<FurtherDisk>& further = {});

@@ -3,10 +3,13 @@
 //
 // Kafka archives the record even if its letter cannot be written. Here the record stays in the
 // window, and the broker warns and retries until the topic works or the group no longer names it.
+// A batch has the letters of one member, and waits until that member's quota allows it.
+#include <fmt/format.h>
+
 #include <algorithm>
-#include <array>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "broker/catalog/probes.h"
 #include "broker/client/connection.h"
@@ -33,17 +36,14 @@ class LetterBatch {
         topic_(group.config().errors_deadletterqueue_topic_name) {}
 
   /// Writes the letters of the first records that wait for one, and archives these records.
-  Outcome<> write(bool is_retry) {
-    constexpr std::size_t ranges_max = 500;
-    std::vector<Range> pending;
-    for (const Range& range : source_.window()->ranges()) {
-      if (range.state == RecordState::archiving && pending.size() < ranges_max)
-        pending.push_back(range);
-    }
+  /// Returns false if all of them wait for a quota.
+  Outcome<bool> write(bool is_retry) {
+    const std::vector<Range> pending = affordable_ranges();
     if (!group_.rules().has_dead_letters) {
       source_.finish_archiving(std::vector<Offsets>(pending.begin(), pending.end()));
-      return {};
+      return true;
     }
+    if (pending.empty()) return false;
 
     TRY(source_.wait_stored(source_.window()->version(), commons_.write_deadline()));
     TRY(check_topic());
@@ -51,15 +51,20 @@ class LetterBatch {
     if (is_retry) alone.emplace(commons_.retrying_letters.lock());
     if (!commons_.letter_writers.acquire()) return ApiError(ErrorCode::not_leader_or_follower);
     const HeldPermits permit(commons_.letter_writers, 1);
-    if (const Outcome<> filled = fill(pending); !filled && done_.empty()) return filled;
+    // The member's other groups may have used its quota meanwhile.
+    allowance_ = charge(0);
+    if (allowance_.delay > Duration()) return false;
+    if (const Outcome<> filled = fill(pending); !filled && done_.empty()) return filled.error();
 
     if (const std::int32_t count = builder_.count(); count > 0) {
-      TRY(produce(std::move(builder_).build().value()));
+      const Slice batch = std::move(builder_).build().value();
+      charge(batch.size());  // A write that times out may still be appended.
+      TRY(produce(batch));
       commons_.dead_letters += count;
       reachable(probes::dead_letter_written);
     }
     source_.finish_archiving(done_);
-    return {};
+    return true;
   }
 
  private:
@@ -72,7 +77,34 @@ class LetterBatch {
     std::int64_t record_offset = -1;
   };
 
-  // The broker writes with its own rights, so only a topic that is meant for this may get letters.
+  Allowance charge(std::size_t bytes) const {
+    const bool is_charged = commons_.charge_letters && group_.rules().has_dead_letters;
+    return is_charged ? commons_.charge_letters(payer_, bytes) : Allowance();
+  }
+
+  /// Returns the waiting ranges of the first member that is not in debt. Does not suspend.
+  std::vector<Range> affordable_ranges() {
+    constexpr std::size_t ranges_max = 500;
+    std::vector<Range> ranges;
+    std::optional<MemberId> in_debt;
+    for (const Range& range : source_.window()->ranges()) {
+      if (range.state != RecordState::archiving || range.owner == in_debt) continue;
+      if (ranges.empty()) {
+        payer_ = source_.payer_of(range.owner);
+        allowance_ = charge(0);
+      }
+      if (allowance_.delay > Duration()) {
+        in_debt = range.owner;
+      } else if (ranges.empty() || range.owner == ranges.front().owner) {
+        ranges.push_back(range);
+      }
+      if (ranges.size() == ranges_max) break;
+    }
+    return ranges;
+  }
+
+  // An administrator of the group need not have any right on the topic. So only a topic that is
+  // meant for this may get letters.
   Outcome<> check_topic() {
     const std::string& prefix = commons_.config.errors_deadletterqueue_topic_name_prefix;
     if (!topic_.starts_with(prefix) || topic_.starts_with("__"))
@@ -114,9 +146,9 @@ class LetterBatch {
     for (const Range& range : pending) {
       for (std::int64_t offset = range.first; offset <= range.last; ++offset, maybe_yield()) {
         TRY(seek(cursor, offset));
-        const protocol::RawRecord copy =
-            cursor.record_offset == offset ? cursor.record : protocol::RawRecord();
-        if (cursor.marker_offset != offset && !add(range, offset, copy)) return {};
+        const protocol::RawRecord* record =
+            cursor.record_offset == offset ? &cursor.record : nullptr;
+        if (cursor.marker_offset != offset && !TRY(add(range, offset, record))) return {};
         done_.push_back({offset, offset});
       }
     }
@@ -129,7 +161,7 @@ class LetterBatch {
     if (offset > cursor.last_offset) {
       cursor = {};
       const Partition& partition = source_.partition();
-      // After an unclean election, the log may end below the window.
+      // An operator may have reset the group to an offset beyond the end.
       if (offset < partition.log_start_offset() || offset >= partition.log_end_offset()) return {};
       const PartitionRead read = TRY(source_.partition().read(offset, 1, /*at_least_one=*/true));
       if (read.records.empty()) return ApiError(ErrorCode::offset_not_available);
@@ -152,13 +184,14 @@ class LetterBatch {
     return {};
   }
 
-  std::array<protocol::RecordHeader, 6> headers_of(const Range& range, std::int64_t offset) const {
+  static protocol::RecordHeader header(const char* name, std::string_view value) {
+    return {std::string("__dlq.errors.") + name, Slice::copy_of(value)};
+  }
+
+  std::vector<protocol::RecordHeader> headers_of(const Range& range, std::int64_t offset) const {
     // The cause is not stored, so for a loaded range only the count can tell it.
     const bool is_exhausted =
         range.changed_in == 0 ? range.count >= group_.rules().delivery_limit : range.is_exhausted;
-    const auto header = [](const char* name, std::string_view value) {
-      return protocol::RecordHeader{std::string("__dlq.errors.") + name, Slice::copy_of(value)};
-    };
     const TopicPartition& source = source_.partition().topic_partition();
     return {header("topic", source.topic),
             header("partition", std::to_string(source.partition)),
@@ -169,22 +202,36 @@ class LetterBatch {
                                            : "Offset rejected by client.")};
   }
 
-  /// Returns false if the batch is full.
-  bool add(const Range& range, std::int64_t offset, protocol::RawRecord copy) {
+  /// `record` is null if the group wants no copies, or if the record has left the log.
+  /// Returns false if the batch is full. Errors: MESSAGE_TOO_LARGE.
+  Outcome<bool> add(const Range& range, std::int64_t offset, const protocol::RawRecord* record) {
     constexpr std::size_t usual_bytes_max = 1 << 20;
     constexpr std::size_t framing_bytes = 48;  // An upper bound for the lengths and the deltas.
-    const auto headers = headers_of(range, offset);
+    const protocol::RawRecord copy = record != nullptr ? *record : protocol::RawRecord();
+    // No retry could bring back what retention or compaction has removed.
+    const bool is_gone =
+        record == nullptr && group_.config().errors_deadletterqueue_copy_record_enable;
+    std::vector<protocol::RecordHeader> headers = headers_of(range, offset);
+    if (is_gone) headers.push_back(header("copy.missing", "The record has left the log."));
+
     std::size_t bytes = builder_.size() + framing_bytes + copy.key.value_or(Bytes()).size() +
                         copy.value.value_or(Bytes()).size();
     for (const auto& [key, value] : headers) bytes += key.size() + value.value_or(Slice()).size();
-    if (builder_.count() > 0 && bytes > std::min(bytes_max_, usual_bytes_max)) return false;
+    // Each batch decompresses its source again, so a small quota must not make tiny batches.
+    const std::size_t affordable = std::max<std::size_t>(allowance_.bytes, 16 << 10);
+    if (builder_.count() > 0 && bytes > std::min({bytes_max_, usual_bytes_max, affordable}))
+      return false;
+    if (bytes > bytes_max_) {
+      return ApiError(
+          ErrorCode::message_too_large,
+          fmt::format("the letter of offset {} needs a max.message.bytes of {}", offset, bytes));
+    }
 
-    if (bytes > bytes_max_ && (copy.key || copy.value)) {
+    if (is_gone) {
       commons_.env.trace.emit(dead_letter_bare, {{"group", group_.id()},
                                                  {"partition", source_.partition().name()},
                                                  {"offset", offset},
-                                                 {"fix", "raise max.message.bytes of " + topic_}});
-      copy = {};
+                                                 {"why", "the record has left the log"}});
     }
     builder_.append(to_unix_ms(commons_.env.clock.wall_now()), copy.key, copy.value, headers);
     return true;
@@ -228,6 +275,8 @@ class LetterBatch {
   const std::string topic_;
   Uuid topic_id_{};
   std::size_t bytes_max_ = 0;
+  Payer payer_;
+  Allowance allowance_;
   protocol::BatchBuilder builder_;
   std::vector<Offsets> done_;
 };
@@ -253,16 +302,22 @@ void GroupStore::write_all_dead_letters() {
     }
     if (waiting.empty()) return;
 
-    Outcome<> all;
+    std::string why;
+    bool has_written = false;
     for (const std::shared_ptr<SharePartition>& one : waiting) {
-      const Outcome<> written = LetterBatch(*this, *one).write(failures > 0);
-      if (written) continue;
-      all = written;
+      const Outcome<bool> written = LetterBatch(*this, *one).write(failures > 0);
+      has_written |= written && *written;
+      if (!written)
+        why = fmt::format("its dead letters cannot be written to {}: {} {}",
+                          config().errors_deadletterqueue_topic_name,
+                          to_string(written.error().code), written.error().message);
+      one->note_letter_failure(written ? "" : why);
       // Without members, only this write can show that the group was deleted or reset.
-      one->renew_lease(commons_.env.clock.now());
+      if (!written) one->renew_lease(commons_.env.clock.now());
     }
-    if (all) {
+    if (why.empty()) {
       failures = 0;
+      if (!has_written && !sleep_until(after(commons_.env.clock.now(), pause_step))) return;
       continue;
     }
 
@@ -271,10 +326,11 @@ void GroupStore::write_all_dead_letters() {
       commons_.env.trace.emit(
           dead_letter_failed,
           {{"group", id_},
-           {"topic", config().errors_deadletterqueue_topic_name},
-           {"why", std::string(to_string(all.error().code)) + " " + all.error().message},
+           {"why", why},
            {"effect", "the records stay in flight, and deliveries stop when the window is full"}});
     }
+    // One partition whose letter is too large must not slow the others down.
+    if (has_written) continue;
     const Duration pause = std::min<Duration>(failures * pause_step, pause_max);
     if (!sleep_until(after(commons_.env.clock.now(), pause))) return;
   }

@@ -137,7 +137,8 @@ GroupStore::Batch GroupStore::next_batch() {
     if (!fits || !next->second->needs_store() || next->second->retry_at() > now) continue;
     if (batch.empty()) last_asked_ = next->first;
     batch.push_back(next->second);
-    elements += 1 + (window == nullptr ? 0 : window->ranges().size());
+    elements += 1 + (window == nullptr ? next->second->partition().log().epoch_starts().size()
+                                       : window->ranges().size());
   }
   return batch;
 }
@@ -181,7 +182,7 @@ Outcome<> GroupStore::read(const Batch& batch) {
   protocol::ReadShareGroupStateRequest request{id_};
   for (const std::shared_ptr<SharePartition>& one : batch) {
     const TopicIdPartition id = one->partition().id();
-    request.topics.push_back({id.topic_id, {{id.partition, one->leader_epoch()}}});
+    request.topics.push_back({id.topic_id, {one->next_read()}});
   }
   const Time sent = commons_.env.clock.now();
   const auto response = TRY(ask<protocol::ReadShareGroupStateResponse>(request));

@@ -12,6 +12,7 @@
 #include "broker/metadata/image.h"
 #include "broker/protocol/messages/create_topics.h"
 #include "broker/share/observation.h"
+#include "broker/share/payer.h"
 #include "runtime/env.h"
 
 namespace faultline {
@@ -46,6 +47,7 @@ struct Commons : Host {
   Mutex decompressing{};        // A dead letter's source may be a very large batch.
   Semaphore letter_writers{4};  // Each holds one batch of dead letters.
   Mutex retrying_letters{};     // Groups whose topic does not work take only one of those permits.
+  ChargeLetters charge_letters{};  // It is set while the broker serves clients.
 
   Tally tally{};
   std::int64_t state_failures = 0;

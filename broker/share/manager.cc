@@ -70,6 +70,30 @@ std::int32_t Manager::lock_duration_ms(std::string_view group) const {
       .share_record_lock_duration_ms;
 }
 
+std::string Manager::dead_letter_topic(std::string_view group) const {
+  if (const auto store = groups_.find(group); store != groups_.end())
+    return store->second->config().errors_deadletterqueue_topic_name;
+  return effective_group_config(commons_.config, commons_.image, group)
+      .errors_deadletterqueue_topic_name;
+}
+
+std::vector<protocol::StoppedQueue> Manager::stopped_queues() const {
+  constexpr std::size_t queues_max = 100;
+  constexpr std::size_t group_bytes_max = 255;
+  std::vector<protocol::StoppedQueue> stopped;
+  for (const auto& [name, group] : groups_) {
+    for (const auto& [id, one] : group->partitions) {
+      std::string why = one->why_stopped();
+      if (why.empty()) continue;
+      const TopicPartition& partition = one->partition().topic_partition();
+      stopped.push_back({std::string(name.substr(0, group_bytes_max)), partition.topic,
+                         partition.partition, std::move(why)});
+      if (stopped.size() == queues_max) return stopped;
+    }
+  }
+  return stopped;
+}
+
 // Most locks end long before their deadline, so one scan is cheaper than a timer for each of them.
 void Manager::run_timer() {
   constexpr Duration interval_min = 20ms;

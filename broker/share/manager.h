@@ -9,7 +9,9 @@
 #include <map>
 #include <memory>
 #include <string_view>
+#include <vector>
 
+#include "broker/protocol/messages/describe_log_dirs.h"
 #include "broker/share/delivery/sessions.h"
 #include "broker/share/group_store.h"
 
@@ -30,6 +32,11 @@ class Manager {
   void observe(std::function<void(const Observation&)> observer) {
     commons_.observers.push_back(std::move(observer));
   }
+  /// The quotas are kept with the connections, and may end before this object: pass {} then.
+  void charge_letters_with(ChargeLetters charge) { commons_.charge_letters = std::move(charge); }
+
+  /// Returns the share-partitions that cannot go on without an operator, up to a hundred.
+  std::vector<protocol::StoppedQueue> stopped_queues() const;
 
   /// Returns a number for Sessions::open(). Its sessions end when the last copy is destroyed.
   std::shared_ptr<const std::uint64_t> new_connection();
@@ -43,6 +50,8 @@ class Manager {
   Outcome<std::shared_ptr<SharePartition>> open(std::string_view group,
                                                 const std::shared_ptr<Partition>& partition);
   std::int32_t lock_duration_ms(std::string_view group) const;
+  /// Returns an empty text if the group writes no dead letters.
+  std::string dead_letter_topic(std::string_view group) const;
 
  private:
   void run_timer();

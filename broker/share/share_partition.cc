@@ -1,6 +1,7 @@
 #include "broker/share/share_partition.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "broker/catalog/probes.h"
@@ -12,6 +13,7 @@ namespace {
 
 constexpr TracePoint share_loaded{"share.loaded", TraceLevel::info};
 constexpr TracePoint share_state_unavailable{"share.state_unavailable", TraceLevel::warning};
+constexpr TracePoint share_state_cut{"share.state_cut", TraceLevel::warning};
 constexpr TracePoint share_closed{"share.closed", TraceLevel::info};
 
 constexpr Duration unused_time_max = 60s;
@@ -19,6 +21,10 @@ constexpr Duration unused_load_time_max = 2s;  // The group may not even exist.
 // Each share-partition is charged for this many ranges in advance, so a small window always works.
 constexpr std::size_t prepaid_ranges = 32;
 constexpr std::size_t bytes_per_share_partition = 2048;
+
+std::size_t bytes_of(const Payer& payer) {
+  return 192 + payer.principal.size() + payer.client_id.size();
+}
 
 }  // namespace
 
@@ -38,7 +44,7 @@ SharePartition::~SharePartition() { group_->charge(charged_bytes_, 0); }
 
 void SharePartition::charge() {
   const std::size_t ranges = std::max(window_ ? window_->ranges().capacity() : 0, prepaid_ranges);
-  const std::size_t bytes = bytes_per_share_partition + ranges * sizeof(Range);
+  const std::size_t bytes = bytes_per_share_partition + ranges * sizeof(Range) + payer_bytes_;
   group_->charge(std::exchange(charged_bytes_, bytes), bytes);
 }
 
@@ -129,10 +135,51 @@ void SharePartition::finish_archiving(std::span<const Offsets> offsets) {
   decided({Decision::Kind::dead_lettered});
 }
 
+void SharePartition::note_payer(const Sender& sender) {
+  if (!group_->rules().has_dead_letters) return;
+  const auto [payer, is_new] = payers_.try_emplace(std::string(sender.member.text()));
+  if (!is_new) payer_bytes_ -= bytes_of(payer->second);
+  payer->second = {std::string(sender.principal), std::string(sender.client_id)};
+  payer_bytes_ += bytes_of(payer->second);
+}
+
+Payer SharePartition::payer_of(const MemberId& member) const {
+  const auto found = payers_.find(member.text());
+  return found == payers_.end() ? Payer() : found->second;
+}
+
+void SharePartition::forget_idle_payers() {
+  if (payers_.empty()) return;
+  std::set<std::string_view> owners;
+  for (const Range& range : window_->ranges()) owners.insert(range.owner.text());
+  std::erase_if(payers_, [&](const auto& payer) {
+    if (owners.contains(payer.first)) return false;
+    payer_bytes_ -= bytes_of(payer.second);
+    return true;
+  });
+  charge();
+}
+
+void SharePartition::note_letter_failure(std::string why) {
+  if (letter_failure_.empty()) letters_fail_since_ = commons_.env.clock.now();
+  letter_failure_ = std::move(why);
+}
+
+std::string SharePartition::why_stopped() {
+  // A change of leader causes a few failures, which need no operator.
+  constexpr Duration letter_failure_time_max = 2s;
+  if (!check_open()) return {};
+  if (is_store_failing() && store_error_ != ErrorCode::none)
+    return "its state cannot be read or stored: " + std::string(to_string(store_error_));
+  const bool has_lasted = commons_.env.clock.now() - letters_fail_since_ >= letter_failure_time_max;
+  return has_lasted ? letter_failure_ : std::string();
+}
+
 Time SharePartition::tick() {
   if (!check_open()) return no_deadline;
   if (window_) {
     catch_up();
+    forget_idle_payers();
     observe({Decision::Kind::checked});
     const bool has_work = window_->has(RecordState::acquired) ||
                           window_->has(RecordState::archiving) || needs_store();
@@ -170,9 +217,33 @@ Outcome<std::int64_t> SharePartition::initial_offset() {
   return found.offset < 0 ? end.offset : found.offset;
 }
 
+protocol::ReadShareGroupStateRequest::Topic::Partition SharePartition::next_read() const {
+  constexpr std::ptrdiff_t epochs_max = 256;
+  std::vector<protocol::ShareLogEpoch> epochs;
+  const auto add = [&](std::int32_t epoch, std::int64_t start) {
+    // Only the replica that has led in an epoch without records knows of that epoch.
+    if (!epochs.empty() && epochs.back().start_offset == start) epochs.pop_back();
+    epochs.push_back({epoch, start});
+  };
+  for (const EpochStart& one : partition_->log().epoch_starts()) add(one.epoch, one.start_offset);
+  if (epochs.empty() || epochs.back().epoch < leader_epoch_)
+    add(leader_epoch_, partition_->log_end_offset());
+  epochs.erase(epochs.begin(), epochs.end() - std::min(std::ssize(epochs), epochs_max));
+  return {partition_->id().partition, leader_epoch_, std::move(epochs)};
+}
+
 Outcome<> SharePartition::load(const protocol::ReadShareGroupStateResponse::Topic::Partition& state,
                                Time sent) {
   ENSURE(!window_);
+  if (state.cut_offset >= 0) {
+    commons_.env.trace.emit(
+        share_state_cut,
+        {{"group", group_->id()},
+         {"partition", partition_->name()},
+         {"offset", state.cut_offset},
+         {"why", "the log no longer has the records that the group got from this offset on"},
+         {"effect", "the records that have these offsets now are delivered"}});
+  }
   const bool has_start = state.start_offset >= 0;
   std::int64_t start = state.start_offset;
   if (!has_start) start = TRY(initial_offset());
@@ -218,11 +289,15 @@ void SharePartition::store_failed(ErrorCode error) {
   reachable(probes::share_write_retried);
   ++commons_.state_failures;
   const Time now = commons_.env.clock.now();
-  if (++failures_ == 1) warns_at_ = after(now, warning_interval);
+  if (++failures_ == 1) {
+    warns_at_ = after(now, warning_interval);
+    store_error_ = ErrorCode::none;
+  }
   retry_at_ = after(now, std::min<Duration>(failures_ * pause_step, pause_max));
 
   if (now < warns_at_) return;
   warns_at_ = after(now, warning_interval);
+  store_error_ = error;
   commons_.env.trace.emit(
       share_state_unavailable,
       {{"group", group_->id()}, {"partition", partition_->name()}, {"error", to_string(error)}});

@@ -6,12 +6,15 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "broker/replica/partition.h"
 #include "broker/share/delivery/lease.h"
+#include "broker/share/delivery/sessions.h"
 #include "broker/share/host.h"
 
 namespace faultline::share {
@@ -49,10 +52,10 @@ class SharePartition {
   /// Returns the first offset that a fetch would get now.
   std::optional<std::int64_t> next_offset();
   Reader reader() const;
-  /// Reads at most `max_bytes`, and then locks records for `member` if `is_wanted()` still holds.
+  /// Reads at most `max_bytes`, and then locks records for `sender` if `is_wanted()` still holds.
   /// A first batch of up to `first_bytes_max` is read in any case. Suspends.
   /// Errors: as check_open() and Partition::read().
-  Outcome<Delivery> fetch(const MemberId& member, Demand demand, std::size_t max_bytes,
+  Outcome<Delivery> fetch(const Sender& sender, Demand demand, std::size_t max_bytes,
                           std::size_t first_bytes_max, const std::function<bool()>& is_wanted);
 
   // --- the end of locks ---
@@ -70,12 +73,22 @@ class SharePartition {
   /// Expires locks, and closes a share-partition that is no longer used. Returns the next expiry.
   Time tick();
 
+  // --- dead letters ---
+
+  Payer payer_of(const MemberId& member) const;
+  /// Call this after each attempt to write letters, with an empty text if it has not failed.
+  void note_letter_failure(std::string why);
+  /// Returns why this share-partition has made no progress for some time, or an empty text.
+  std::string why_stopped();
+
   // --- the store ---
 
   /// Has the lease renewed at `since` or later, in the background.
   void renew_lease(Time since);
   /// Whether GroupStore has to read or write.
   bool needs_store();
+  /// Requires: check_open().
+  protocol::ReadShareGroupStateRequest::Topic::Partition next_read() const;
   /// Takes the response to a read that was sent at `sent`. Suspends to apply the group's
   /// share.auto.offset.reset. Errors: any; the read must be repeated.
   Outcome<> load(const protocol::ReadShareGroupStateResponse::Topic::Partition& state, Time sent);
@@ -97,6 +110,8 @@ class SharePartition {
   void decided(const Decision& decision);
   void observe(const Decision& decision);
   void charge();
+  void note_payer(const Sender& sender);
+  void forget_idle_payers();
 
   // These members never change.
   const std::shared_ptr<GroupStore> group_;
@@ -113,6 +128,11 @@ class SharePartition {
   std::int64_t failures_ = 0;  // Reads and writes that have failed in a row.
   Time retry_at_ = Time::min();
   Time warns_at_{};
+  ErrorCode store_error_ = ErrorCode::none;  // It is set while the failures are being logged.
+  std::map<std::string, Payer, std::less<>> payers_;  // By member id.
+  std::size_t payer_bytes_ = 0;
+  std::string letter_failure_;
+  Time letters_fail_since_{};
   std::uint64_t written_version_ = 0;  // The version of the last next_write().
   std::size_t charged_bytes_ = 0;
   std::size_t batch_bytes_ = 0;  // The size of the last batch that was read.

@@ -88,8 +88,8 @@ Outcome<SharePartition::LogPart> SharePartition::read(Offsets offsets, std::size
   return part;
 }
 
-Outcome<Delivery> SharePartition::fetch(const MemberId& member, Demand demand,
-                                        std::size_t max_bytes, std::size_t first_bytes_max,
+Outcome<Delivery> SharePartition::fetch(const Sender& sender, Demand demand, std::size_t max_bytes,
+                                        std::size_t first_bytes_max,
                                         const std::function<bool()>& is_wanted) {
   const Result<Mutex::Guard> alone = fetching_.lock();
   if (!alone) return ApiError(ErrorCode::not_leader_or_follower);
@@ -106,10 +106,11 @@ Outcome<Delivery> SharePartition::fetch(const MemberId& member, Demand demand,
 
   const NoSuspend decision;
   catch_up();
-  delivery.acquired =
-      window_->acquire(member, demand, part->spans, group_->rules(), commons_.env.clock.now());
+  delivery.acquired = window_->acquire(sender.member, demand, part->spans, group_->rules(),
+                                       commons_.env.clock.now());
+  if (!delivery.acquired.empty()) note_payer(sender);
   decided({.kind = Decision::Kind::acquired,
-           .member = member.text(),
+           .member = sender.member.text(),
            .demand = demand,
            .acquired = delivery.acquired});
   if (delivery.acquired.empty()) return delivery;

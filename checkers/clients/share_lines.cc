@@ -58,7 +58,7 @@ static void map_members(JsonMapping& json, LeaderView& it) {
 }
 
 static void map_members(JsonMapping& json, ShareSubscription& it) {
-  json("partition", it.partition)("from", it.from);
+  json("partition", it.partition)("from", it.from)("may_lose_records", it.may_lose_records);
 }
 
 static void map_members(JsonMapping& json, ShareGroupHistory& it) {

@@ -64,7 +64,9 @@ std::string_view too_little(const ShareHistory& history, const ShareGroupHistory
   if (after.deliveries == before.deliveries) return "no record was delivered";
   if (after.acknowledgements == before.acknowledgements) return "no acknowledgement has succeeded";
   if (!group.drained_at) return "the drain did not finish, so records may be lost";
-  if (after.deliveries_of_known_leader == before.deliveries_of_known_leader)
+  const bool has_checked_locks =
+      !std::ranges::all_of(group.partitions, &ShareSubscription::may_lose_records);
+  if (has_checked_locks && after.deliveries_of_known_leader == before.deliveries_of_known_leader)
     return "no delivery has a known leader epoch, so locks were not checked";
   if (group.lock_duration <= Duration{} || history.timer_percent <= 0)
     return "the duration of locks is unknown, so they were not checked";
@@ -133,6 +135,10 @@ Verdict check_shares(const LogHistory& history, const LogPromises& promises) {
       const shares::QueueCheck check{history, group, subscription, delays,
                                      model,   log,   found,        verdict.shares};
       check_delivered_records(check);
+      if (subscription.may_lose_records) {
+        check_lossy_log(check);
+        continue;
+      }
       check_holds(check);
       check_fates(check);
     }

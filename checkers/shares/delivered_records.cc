@@ -23,7 +23,8 @@ class DeliveredRecords {
       if (!delivery.value) continue;
 
       ++check_.totals.deliveries;
-      if (fetch.epochs.is_exact()) ++check_.totals.deliveries_of_known_leader;
+      if (fetch.epochs.is_exact() && !check_.subscription.may_lose_records)
+        ++check_.totals.deliveries_of_known_leader;
       const std::int32_t limit = fetch.request->record_limit;
       if (records++ == limit && limit > 0)
         report("record-limit", fetch, delivery, say("beyond its limit of {} records", limit));
@@ -41,6 +42,7 @@ class DeliveredRecords {
     if (sent == log.by_value.end()) return wrong("not-in-log", "which no producer has sent");
     const LogOperation& writer = check_.history.operations[sent->second->writer];
     if (writer.invoked > fetch.ended) return wrong("not-in-log", "which was sent only later");
+    if (check_.subscription.may_lose_records) return;
     const auto logged = log.by_offset.find(delivery.offset);
     if (logged != log.by_offset.end() && logged->second->value != value)
       return wrong("not-in-log", say("but the log has {}", part::Value{logged->second->value}));

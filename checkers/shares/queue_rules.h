@@ -47,5 +47,8 @@ void check_delivered_records(const QueueCheck& check);
 void check_holds(const QueueCheck& check);
 /// share-lost, share-stuck, share-exhausted, share-start-offset and share-dead-letter
 void check_fates(const QueueCheck& check);
+/// share-lost, share-stuck, share-exhausted and share-dead-letter. With
+/// ShareSubscription::may_lose_records, it takes the place of check_holds() and check_fates().
+void check_lossy_log(const QueueCheck& check);
 
 }  // namespace faultline::checkers::shares

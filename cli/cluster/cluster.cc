@@ -16,6 +16,7 @@
 #include "cli/cluster/local_cluster.h"
 #include "cli/cluster/network_faults.h"
 #include "cli/common/table.h"
+#include "cli/node/volumes.h"
 #include "reports/json_text.h"
 
 namespace faultline::cli {
@@ -148,6 +149,8 @@ ClientResult<ExitCode> create_missing_topics(const Administration& brokers,
 
 Result<> up_in_container(const ClusterOptions& options) {
   const ContainerPlan plan = TRY(plan_container(options));
+  if (!plan.volume.empty()) TRY(link_to_volume(options.directory, plan.volume));
+  report_data_directories("cluster", "text", {options.directory});
   if (!LocalCluster::exists(options.directory))
     TRY(LocalCluster::create(options.directory, plan.cluster));
   const std::unique_ptr<LocalCluster> cluster = TRY(LocalCluster::open(options.directory));

@@ -8,12 +8,14 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <filesystem>
 #include <set>
 
 #include "base/text.h"
 #include "broker/config/listeners.h"
 #include "broker/config/startup/setting_list.h"
 #include "cli/node/broker.h"
+#include "cli/node/data_paths.h"
 
 namespace faultline::cli {
 namespace {
@@ -143,7 +145,38 @@ Result<ContainerPlan> plan_container(const ClusterOptions& options) {
   plan.settings = settings_for_all_brokers(config);
   plan.public_listeners = copy_listeners(
       listeners, plan.brokers, TRY(named_broker_ports(plan.brokers)), container_address());
-  return ContainerPlan{std::move(plan), config.first_topics};
+  const std::string volumes = TRY(absolute_paths(config.log_dirs));
+  if (volumes.find(',') != std::string::npos || !config.metadata_log_dir.empty())
+    fmt::print(stderr,
+               "faultline cluster: these brokers keep all data in the first of log.dirs, and use "
+               "no other directory\n");
+  return ContainerPlan{std::move(plan), config.first_topics, volumes.substr(0, volumes.find(','))};
+}
+
+Result<> link_to_volume(const std::string& directory, const std::string& volume) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  const fs::path link = TRY(absolute_paths(directory));
+  const fs::path target = fs::path(volume) / "cluster";
+  if (fs::weakly_canonical(link, error) != fs::weakly_canonical(target, error)) {
+    if (fs::exists(fs::path(volume) / "meta.properties", error))
+      return Error(Errc::invalid_argument,
+                   "log.dirs: " + volume +
+                       " has the data of a single broker. Give these brokers an empty volume");
+    // An older program has ignored log.dirs, so this is where its records are.
+    if (!fs::is_symlink(link, error) && LocalCluster::exists(link))
+      return Error(Errc::invalid_argument,
+                   fmt::format("log.dirs names {}, but there is a cluster in {}. Move that folder "
+                               "to {}, or remove it",
+                               volume, link.string(), target.string()));
+    fs::remove(link, error);
+    if (!error) fs::create_directories(link.parent_path(), error);
+    if (!error) fs::create_directory_symlink(target, link, error);
+  }
+  if (!error) fs::create_directories(target, error);
+  if (!error) return {};
+  return Error(Errc::io_error, fmt::format("cannot link {} to {}: {}", link.string(),
+                                           target.string(), error.message()));
 }
 
 }  // namespace faultline::cli

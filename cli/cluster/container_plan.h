@@ -7,6 +7,7 @@
 // user names ports that are published under their own numbers.
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "broker/config/broker_config.h"
@@ -18,10 +19,15 @@ namespace faultline::cli {
 struct ContainerPlan {
   ClusterPlan cluster;
   std::vector<FirstTopic> topics;
+  std::string volume{};  // The first of log.dirs. It is empty if the settings have none.
 };
 
 /// Reads the file and the variables, and prints their warnings. Errors: invalid_argument, also if
 /// they ask for TLS, logins or ACLs.
 Result<ContainerPlan> plan_container(const ClusterOptions& options);
+
+/// Makes `directory` a link to the folder `cluster` in `volume`, so that the commands find the
+/// cluster where they always do. Errors: invalid_argument (either has other data); io_error.
+Result<> link_to_volume(const std::string& directory, const std::string& volume);
 
 }  // namespace faultline::cli

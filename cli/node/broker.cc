@@ -13,12 +13,14 @@
 #include "broker/config/budgets.h"
 #include "broker/config/data_directories.h"
 #include "broker/config/startup/read_settings.h"
-#include "broker/server/run_broker.h"
-#include "cli/node/container_node.h"
+#include "broker/founding/container_file.h"
+#include "broker/registry/run_registered.h"
+#include "cli/node/container_keys.h"
 #include "cli/node/data_paths.h"
 #include "cli/node/key_file.h"
 #include "cli/node/server_process.h"
 #include "cli/node/service_manager.h"
+#include "cli/node/volumes.h"
 
 namespace faultline::cli {
 namespace {
@@ -87,8 +89,15 @@ Result<> serve(RealWorld& world, Env& env, const BrokerOptions& options, const B
     notify_ready();
   };
   const std::vector<FurtherDisk> further = open_further_disks(world, data_directories(config));
-  return config.in_container ? run_container_node(env, config, stop, watch, further)
-                             : run_broker(env, config, stop, watch, further);
+  if (!config.in_container) return run_broker(env, config, stop, watch, further);
+
+  // This call refuses the directory of another program, before a key is written into it.
+  TRY(founding::read_identity(env, std::chrono::milliseconds(config.disk_timeout_ms)));
+  const std::string directory(data_directories(config).front());
+  BrokerConfig keyed = config;
+  keyed.cluster_key = TRY(install_given_key(directory, config.cluster_key));
+  return run_container_node(env, keyed, {.own_key = [&] { return make_own_key(directory); }}, stop,
+                            watch, further);
 }
 
 }  // namespace
@@ -130,6 +139,9 @@ ExitCode broker(const BrokerOptions& options) {
                   fmt::format("these settings have no effect here: {}",
                               fmt::join(config->keys_without_effect, ", ")));
   }
+
+  if (config->in_container)
+    report_data_directories("broker", options.log_format, data_directories(*config));
 
   ENSURE(::getentropy(config->producer_id_secret.bytes.data(),
                       config->producer_id_secret.bytes.size()) == 0);

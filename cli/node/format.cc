@@ -16,31 +16,17 @@
 namespace faultline::cli {
 namespace {
 
-/// Returns the directory id from the options, or else the node's directory id in `voters`, or else
-/// a new id.
-Result<Uuid> directory_id_of(const FormatOptions& options, const raft::VoterSet& voters) {
-  const raft::Voter* voter = voters.find(raft::NodeId(options.node_id));
-  if (options.directory_id.empty()) {
-    if (voter == nullptr) return sample_uuid();
-    return Uuid::of(voter->key.directory.high, voter->key.directory.low);
-  }
-  const Result<Uuid> id = parse_uuid(options.directory_id);
+Result<StorageFormat> parse(const FormatOptions& options) {
+  raft::VoterSet voters;
+  if (!options.initial_voters.empty()) voters = TRY(parse_voters(options.initial_voters));
+  const bool has_id = !options.directory_id.empty();
+  const Result<Uuid> id = has_id ? parse_uuid(options.directory_id) : Result<Uuid>(sample_uuid());
   if (!id) return Error(Errc::invalid_argument, "--directory-id: " + id.error().detail);
-  if (voter != nullptr && voter->key != replica_key(options.node_id, *id))
+
+  StorageFormat storage = format_among(voters, options.node_id, options.cluster_id, *id);
+  if (has_id && storage.directory_id != *id)
     return Error(Errc::invalid_argument,
                  "--directory-id: the list of voters has a different id for this node");
-  return *id;
-}
-
-Result<StorageFormat> parse(const FormatOptions& options) {
-  StorageFormat storage;
-  storage.node_id = options.node_id;
-  storage.cluster_id = options.cluster_id;
-  if (!options.initial_voters.empty()) storage.voters = TRY(parse_voters(options.initial_voters));
-  storage.directory_id = TRY(directory_id_of(options, storage.voters));
-  // A node that is not an initial voter learns the voters from the quorum.
-  if (storage.voters.find(raft::NodeId(options.node_id)) == nullptr)
-    storage.voters = raft::VoterSet();
   if (options.standalone)
     storage.voters = raft::VoterSet(
         {{.key = replica_key(options.node_id, storage.directory_id), .endpoint = {}}});

@@ -94,6 +94,24 @@ groups:
           summary: "{{ $value }} replicas on {{ $labels.instance }} have damaged records that could not be repaired"
           description: "Readers cannot pass them there. `faultline health` names the partitions and the fix."
 
+      - alert: KafkaShareGroupStopped
+        expr: faultline_share_stopped_partitions > 0
+        for: 10s
+        labels:
+          severity: critical
+        annotations:
+          summary: "Share groups cannot finish the records of {{ $value }} partitions led by {{ $labels.instance }}"
+          description: "Their dead letters or their state cannot be written. `faultline health` names the groups and the cause."
+
+      - alert: KafkaUncleanElection
+        expr: increase(kafka_controller_controllerstats_uncleanleaderelections_total[5m]) > 0
+        for: 10s
+        labels:
+          severity: warning
+        annotations:
+          summary: "A replica that may lack acknowledged records became a leader in the last 5 minutes"
+          description: "`faultline health` names the partitions. Check whether producers have to send records again."
+
       - alert: ZooKeeperTreeFull
         expr: faultline_zookeeper_tree_full > 0
         for: 10s

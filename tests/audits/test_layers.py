@@ -23,6 +23,7 @@ MUST_NOT_SEE = {
     "sim": ["runtime/asio", "codec", "quorum", *SERVICES, *ABOVE],
     "quorum": ["runtime/asio", "sim", *SERVICES, *ABOVE],
     "broker": ["runtime/asio", "sim", "zookeeper", *ABOVE],
+    "broker/registry": ["runtime/asio", "sim", "zookeeper/tree", "zookeeper/server", *ABOVE],
     "zookeeper": ["runtime/asio", "sim", "quorum", "broker", *ABOVE],
     "zookeeper/client": [
         "runtime/asio",
@@ -98,6 +99,7 @@ PURE = [
     "broker/compaction",
     "broker/coordinator/common",
     "broker/coordinator/group",
+    "broker/coordinator/group/share",
     "broker/share/delivery",
     "broker/coordinator/transaction",
     "broker/config",

@@ -18,6 +18,7 @@ HOME = ROOT / "build/containers"
 BASE = "docker.io/library/debian:12"
 # Some modules of Testcontainers read the tag as a version of Confluent's.
 IMAGE = "localhost/faultline:8.0.0"
+NETWORK = "test_default"
 CONDA_PACKAGES = ("docker-compose", "nodejs=22")
 
 # crun refuses hybrid cgroups, and Podman's default limits are more than a container may grant.
@@ -139,9 +140,20 @@ class Engine:
             self.podman("healthcheck", "run", name, status=None)
         return not names
 
+    def pin_bridge(self):
+        """netavark 1.4 lets the bridge's MAC address change as containers come and go. The others
+        then cannot reach the name server until their ARP entry expires, which takes 40 seconds."""
+        # The bridge exists only while the network has a running container.
+        self.podman("run", "--detach", f"--network={NETWORK}", IMAGE, "sleep", "1h")
+        bridge = self.podman("network", "inspect", NETWORK, "--format={{.NetworkInterface}}")
+        self.run("ip", "link", "set", bridge, "address", "02:00:00:00:00:01")
+
     def compose_up(self, file, *arguments, variables=None):
         """Returns when the containers are started, and those with a health check are healthy."""
         compose = conda_programs() / "docker-compose"
+        if NETWORK not in self.podman("network", "ls", "--quiet").split():
+            self.run(compose, "-p", "test", "-f", file, "create", variables=variables)
+            self.pin_bridge()
         command = (*self.enter, compose, "-p", "test", "-f", file, "up", "--detach", *arguments)
         with subprocess.Popen(command, env=os.environ | VARIABLES | (variables or {})) as up:
             try:

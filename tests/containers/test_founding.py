@@ -4,122 +4,12 @@ import os
 import re
 import shutil
 import signal
-import socket
-import subprocess
-import time
+import urllib.request
 
 import pytest
 
-from support.program import ANY_STATUS, FAULTLINE, faultline
-
-AUTHORIZER = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
-
-
-def eventually(condition, explain=str):
-    deadline = time.monotonic() + 60
-    while not condition():
-        assert time.monotonic() < deadline, explain()
-        time.sleep(0.05)
-
-
-class Nodes:
-    """Node 0 is the ZooKeeper. Each test process has its own loopback addresses."""
-
-    def __init__(self, folder):
-        self.folder, self.processes = folder, {}
-
-    def address(self, node, port=9092):
-        number = 0x7F800000 + (os.getpid() % 2**20 << 3) + node + 1
-        return f"{socket.inet_ntoa(number.to_bytes(4, 'big'))}:{port}"
-
-    def launch(self, node, *words, variables=None):
-        command = FAULTLINE, *words, "--data", f"data-{node}"
-        with open(f"log-{node}", "w") as log:
-            self.processes[node] = subprocess.Popen(
-                command, stdout=log, stderr=log, env=os.environ | (variables or {})
-            )
-
-    def start(self, node, *settings, **options):
-        words = [word for setting in settings for word in ("--set", setting)]
-        self.launch(node, "broker", "--container", *words, **options)
-
-    def start_static(self, node, voters, *settings, roles="broker,controller", **options):
-        own = {
-            "broker": f"PLAINTEXT://{self.address(node)}",
-            "controller": f"CONTROLLER://{self.address(node, 9093)}",
-        }
-        self.start(
-            node,
-            f"node.id={node}",
-            "cluster.id=shop",
-            f"process.roles={roles}",
-            "listeners=" + ",".join(own[role] for role in roles.split(",")),
-            "controller.listener.names=CONTROLLER",
-            "controller.quorum.voters=" + ",".join(f"{n}@{self.address(n, 9093)}" for n in voters),
-            *settings,
-            **options,
-        )
-
-    def start_zookeeper(self):
-        self.launch(0, "zookeeper", "--listen", self.address(0, 2181))
-
-    def start_registered(self, node, broker_id, *settings):
-        self.start(
-            node,
-            f"broker.id={broker_id}",
-            f"listeners=PLAINTEXT://{self.address(node)}",
-            f"zookeeper.connect={self.address(0, 2181)}/shop",
-            *settings,
-        )
-
-    def start_in_turn(self, *nodes, settings=()):
-        for node in nodes:
-            self.start_registered(node, node, *settings)
-            self.wait_for(" ready on ", node)
-
-    def log(self, node):
-        return (self.folder / f"log-{node}").read_text()
-
-    def logs(self):
-        return "\n".join(map(self.log, self.processes))
-
-    def wait_for(self, text, *nodes):
-        eventually(lambda: all(text in self.log(node) for node in nodes), self.logs)
-
-    def refusal(self, node):
-        assert self.processes[node].wait(60) != 0
-        return self.log(node)
-
-    def kill(self, node, empty=False, how=signal.SIGKILL):
-        self.processes[node].send_signal(how)
-        self.processes[node].wait()
-        if empty:
-            shutil.rmtree(f"data-{node}")
-
-    def call(self, node, *words, **options):
-        return faultline(*words, "-b", self.address(node), **options)
-
-    def wait_until_healthy(self, node, brokers):
-        def is_healthy():
-            health = self.call(node, "health", status=ANY_STATUS)
-            return health.returncode == 0 and f"brokers {brokers}," in health.text
-
-        eventually(is_healthy, lambda: self.logs() + self.call(node, "health").text)
-
-    def write(self, node, replicas):
-        self.call(node, "topic", "create", "orders", "--replication-factor", replicas)
-        self.call(node, "produce", "orders", input="first\n")
-
-    def read(self, node):
-        return self.call(node, "consume", "orders", "--from", "earliest", "--count", 1).stdout
-
-
-@pytest.fixture
-def nodes(folder):
-    started = Nodes(folder)
-    yield started
-    for node in started.processes:
-        started.kill(node)
+from containers.nodes import AUTHORIZER, eventually, nodes_fixture  # noqa: F401
+from support.program import ANY_STATUS, faultline
 
 
 def test_voters_found_a_cluster_and_an_emptied_one_gets_its_vote_back(nodes):
@@ -262,9 +152,96 @@ def test_a_new_cluster_on_an_emptied_zookeeper_yields_to_the_running_one(nodes):
 
 
 @pytest.mark.ci
-def test_a_broker_without_an_id_comes_back_empty_at_another_address(nodes):
+def test_two_of_three_brokers_return_on_their_volumes_at_new_addresses(nodes):
+    nodes.start_zookeeper()
+    nodes.start_in_turn(1, 2, 3)
+    nodes.write(1, replicas=3)
+    for old, new in (2, 4), (3, 5):
+        nodes.kill(old, how=signal.SIGTERM)
+        os.rename(f"data-{old}", f"data-{new}")
+        nodes.start_registered(new, old)
+        nodes.wait_for(" ready on ", new)
+    nodes.wait_until_healthy(1, brokers=3)
+    assert nodes.read(5) == "first\n"
+    assert f"data directory: {os.getcwd()}/data-5" in nodes.log(5)
+
+
+@pytest.mark.ci
+def test_an_older_copy_of_a_volume_is_refused(nodes):
     nodes.start_zookeeper()
     for node in 1, 2:
-        nodes.start_registered(node, -1)
-        nodes.wait_for("broker 1001 ready", node)
+        nodes.start_in_turn(1)
+        nodes.kill(1, how=signal.SIGTERM)
+        shutil.copytree("data-1", f"data-{node + 1}")
+    nodes.start_registered(2, 1)
+    eventually(lambda: re.search("older copy| ready on ", nodes.log(2)), nodes.logs)
+    assert " ready on " not in nodes.log(2)
+    nodes.start_registered(3, 1)
+    nodes.wait_for(" ready on ", 3)
+
+
+@pytest.mark.ci
+def test_the_id_of_an_absent_broker_is_not_given_away(nodes):
+    nodes.start_zookeeper()
+    nodes.start_registered(1, -1)
+    nodes.wait_for("broker 1001 ready", 1)
+    nodes.write(1, replicas=1)
+    nodes.kill(1, how=signal.SIGTERM)
+
+    nodes.start_registered(2, -1)
+    eventually(lambda: re.search("broker 1001 is absent| ready on ", nodes.log(2)), nodes.logs)
+    assert " ready on " not in nodes.log(2)
+    nodes.start_registered(1, -1)
+    nodes.wait_for("broker 1002 ready", 2)
+    assert nodes.read(2) == "first\n"
+
+
+@pytest.mark.ci
+def test_an_emptied_broker_is_ready_only_when_it_has_its_replicas(nodes):
+    slow = "follower.replication.throttled.rate=50000", "replica.fetch.response.max.bytes=10000"
+    metrics = nodes.address(1, 9404)
+    for node in 1, 2, 3:
+        nodes.start_static(node, (1, 2, 3))
+    nodes.wait_for(" ready on ", 1, 2, 3)
+    nodes.write(1, replicas=3)
+    for _ in range(10):
+        nodes.call(1, "produce", "orders", input="r" * 40_000 + "\n")
+
+    nodes.kill(1, empty=True)
+    nodes.start_static(1, (1, 2, 3), *slow, f"metrics.listener={metrics}")
+    eventually(lambda: re.search("still copies orders-0| ready on ", nodes.log(1)), nodes.logs)
+    assert " ready on " not in nodes.log(1)
+    with pytest.raises(urllib.error.HTTPError, match="503"):
+        urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://{metrics}/ready")
+    nodes.wait_for(" ready on ", 1)
+    assert nodes.call(1, "health").returncode == 0
+
+
+@pytest.mark.ci
+def test_a_backup_from_before_the_upgrade_is_an_older_copy(nodes):
+    nodes.start_zookeeper()
+    nodes.start_in_turn(1)
+    nodes.kill(1, how=signal.SIGTERM)
+    shutil.copytree("data-1", "data-2", ignore=shutil.ignore_patterns("roster"))
+    nodes.start_registered(2, 1)
+    eventually(lambda: re.search("older copy| ready on ", nodes.log(2)), nodes.logs)
+    assert " ready on " not in nodes.log(2)
+
+
+@pytest.mark.ci
+def test_two_former_volumes_do_not_elect_each_other(nodes):
+    nodes.start_zookeeper()
+    nodes.start_in_turn(1, 2, 3)
+    for node in 1, 2:
         nodes.kill(node, how=signal.SIGTERM)
+        os.rename(f"data-{node}", f"former-{node}")
+        nodes.start_in_turn(node)
+    for node in 3, 1, 2:
+        nodes.kill(node, empty=node < 3, how=signal.SIGTERM)
+
+    for node in 1, 2:
+        os.rename(f"former-{node}", f"data-{node}")
+        nodes.start_registered(node, node)
+    for node in 1, 2:
+        eventually(lambda n=node: re.search("another volume| ready on ", nodes.log(n)), nodes.logs)
+        assert " ready on " not in nodes.log(node)

@@ -1,7 +1,12 @@
 """The image in place of Kafka's, under Podman: with Compose, with Testcontainers, and alone."""
 
+import contextlib
+import itertools
 import json
 import pathlib
+import random
+import subprocess
+import threading
 
 import pytest
 
@@ -14,6 +19,7 @@ pytestmark = [pytest.mark.nightly, pytest.mark.serial, pytest.mark.needs("podman
 
 COMPOSE = pathlib.Path(__file__).resolve().parent / "compose"
 STARTED = "Kafka Server started"
+BROKERS = "127.0.0.1:9092,127.0.0.1:9093,127.0.0.1:9094"
 
 
 @pytest.fixture(scope="module")
@@ -96,6 +102,57 @@ def test_it_stands_for_zookeeper_too(engine, name):
     engine.compose_up(COMPOSE / f"{name}.yaml")
     write(engine, "hello")
     assert read(engine) == ["hello"]
+
+
+@contextlib.contextmanager
+def numbers_written(engine):
+    """Writes numbers to `orders` with acks=all, and yields the set of the acknowledged ones."""
+    acknowledged, stop = set(), threading.Event()
+
+    def write_all():
+        produce = FAULTLINE, "produce", "orders", "-b", BROKERS, "--timeout", "5s"
+        for number in map(str, itertools.count()):
+            done = subprocess.run([*engine.enter, *produce], input=number, text=True)
+            if done.returncode == 0:
+                acknowledged.add(number)
+            if stop.wait(0.1):
+                return
+
+    writer = threading.Thread(target=write_all)
+    writer.start()
+    try:
+        yield acknowledged
+    finally:
+        stop.set()
+        writer.join()
+
+
+@pytest.mark.parametrize("seed", range(10))
+@pytest.mark.parametrize("name", ["three-with-zookeeper", "voters"])
+def test_containers_are_made_again_in_any_order(engine, name, seed):
+    """A subset keeps its volumes, or a single container loses its own."""
+    choices, brokers = random.Random(seed), ["one", "two", "three"]
+    zookeeper = ["coordinator"] if "zookeeper" in name else []
+
+    def up(*words):
+        engine.compose_up(COMPOSE / f"{name}.yaml", "--no-deps", *words)
+        for broker in brokers:
+            wait_until_started(engine, f"test-{broker}-1")
+
+    up(*brokers, *zookeeper)
+    safe = "--replication-factor=3", "--set=min.insync.replicas=2"
+    client(engine, "topic", "create", "orders", *safe)
+    with numbers_written(engine) as acknowledged:
+        for _ in range(4):
+            if choices.random() < 0.5:
+                services = brokers + zookeeper
+                up("--force-recreate", *choices.sample(services, choices.randint(1, len(services))))
+            else:
+                up("--force-recreate", "--renew-anon-volumes", choices.choice(brokers))
+
+    health = FAULTLINE, "health", "-b", BROKERS
+    wait_for("health", lambda: "healthy: brokers 3" in engine.run(*health, status=None))
+    assert acknowledged and acknowledged <= set(read(engine))
 
 
 def test_records_are_in_the_volume_that_the_file_mounts(engine):

@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 
-from support.program import FAULTLINE, ROOT, faultline
+from support.program import ANY_STATUS, FAULTLINE, ROOT, faultline
 
 pytestmark = pytest.mark.ci
 
@@ -191,3 +191,19 @@ def test_three_brokers_share_the_settings_and_each_has_its_port(container):
     assert " retention.ms=3600000" in output
     assert "127.0.0.1:7004 (id: 3 " in output
     assert "broker 3 listens on port 8003, and advertises OUTER://localhost:8003" in output
+    assert list(container.file.parent.glob("data/cluster/node-*/data/orders-0"))
+
+
+@pytest.mark.needs("supervisor")
+@pytest.mark.parametrize(("directory", "warns"), [("volume/data", False), ("elsewhere", True)])
+def test_a_start_warns_if_its_data_are_beside_the_volume(container, tmp_path, directory, warns):
+    # The start goes no further, because the broker cannot listen without a network.
+    line = (
+        f"mkdir {tmp_path}/volume; mount --bind {tmp_path}/volume {tmp_path}/volume; "
+        f"KAFKA_LOG_DIRS={tmp_path}/{directory} KAFKA_LISTENERS=PLAINTEXT://192.0.2.1:9092 "
+        f"kafka-server-start {container.file}"
+    )
+    unshare = "unshare --map-root-user --mount --net"
+    output = container.shell(f"{unshare} bash -ec '{line}'", status=ANY_STATUS)
+    assert f"data directory: {tmp_path}/{directory}" in output
+    assert (f"{tmp_path}/volume" in output.partition("none of the mounted")[2]) == warns

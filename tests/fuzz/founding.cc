@@ -1,4 +1,5 @@
-// Treats arbitrary bytes as the standing of a node, and as the list of brokers in ZooKeeper.
+// Treats arbitrary bytes as the standing of a node, as the list of brokers in ZooKeeper, and as
+// the file that has that list and the volumes.
 #include "broker/founding/inquiry.h"
 #include "broker/founding/roster.h"
 
@@ -8,6 +9,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const Slice frame = Slice::copy_of(Bytes(data, size));
   if (const Result<Roster> roster = decode_roster(as_text(frame)))
     ENSURE(roster->voters().size() <= 3);
+  if (Result<SavedRoster> saved = decode_saved_roster(as_text(frame))) {
+    saved->roster.merge(Roster(saved->roster));
+    ENSURE(saved->roster.generated_id(saved->volume, {}) >= 0);
+  }
 
   const Result<Standing> other = decode_standing(frame);
   if (!other || other->key.node.value() == 1) return 0;

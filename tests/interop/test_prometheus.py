@@ -36,6 +36,10 @@ SAMPLES = {
     "KafkaLimitFull": [("faultline_limit_full", 0, 1)],
     "KafkaWritesRefused": [("faultline_limit_refusals_total", 7, 8)],
     "KafkaRepairFailed": [("faultline_unrepaired_replicas", 0, 1)],
+    "KafkaShareGroupStopped": [("faultline_share_stopped_partitions", 0, 1)],
+    "KafkaUncleanElection": [
+        ("kafka_controller_controllerstats_uncleanleaderelections_total", 7, 8)
+    ],
     "ZooKeeperTreeFull": [("faultline_zookeeper_tree_full", 0, 1)],
     "KafkaOfflineLogDirectory": [("kafka_log_logmanager_offlinelogdirectorycount", 0, 1)],
     "KafkaBrokerGone": [("up", 1, 0)],

@@ -18,7 +18,7 @@ PATHS = {
     "shares": (
         "broker/share/",
         "broker/server/handlers/share/",
-        "broker/coordinator/group/share_",
+        "broker/coordinator/group/share/",
         "broker/coordinator/group/group_machine_share",
     ),
     "coordinators": ("broker/coordinator/",),

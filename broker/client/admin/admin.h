@@ -94,6 +94,8 @@ struct BrokerStatus {
   bool is_quorum_port_open = false;
   std::vector<protocol::FullLimit> full_limits{};
   std::vector<protocol::Strays> strays{};
+  std::vector<protocol::StoppedQueue> stopped_queues{};
+  std::vector<protocol::UncleanElection> unclean_elections{};
 };
 
 /// A partition's metadata, plus the replicas that may lead it when its in-sync set is empty

@@ -123,8 +123,10 @@ ClientResult<BrokerStatus> Admin::describe_status(std::int32_t broker, Time dead
     }
   }
 
-  return BrokerStatus{std::move(directories), response.full_log_dirs, response.is_quorum_port_open,
-                      response.full_limits, response.strays};
+  return BrokerStatus{
+      std::move(directories),    response.full_log_dirs, response.is_quorum_port_open,
+      response.full_limits,      response.strays,        response.stopped_queues,
+      response.unclean_elections};
 }
 
 ClientResult<std::vector<ConfigEntry>> Admin::describe_configs(const ConfigResource& resource,

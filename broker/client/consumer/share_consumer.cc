@@ -256,8 +256,11 @@ ClientResult<> ShareConsumer::conclude(Link& link, ShareExchange& exchange) {
   ClientResult<> fetched;
   for (auto& [id, part] : exchange.parts) {
     for (AcquiredRecord& record : part.records) acquired_.push_back(std::move(record));
-    if (part.fetch_error != ErrorCode::none)
-      fetched = ClientError(part.fetch_error, to_string(part.partition));
+    if (part.fetch_error != ErrorCode::none) {
+      const std::string& why = part.fetch_error_message;
+      fetched = ClientError(part.fetch_error,
+                            to_string(part.partition) + (why.empty() ? "" : ": " + why));
+    }
     if (part.acknowledge_error == ErrorCode::none) continue;
     acknowledged_ = ClientError(part.acknowledge_error, to_string(part.partition))
                         .indefinite_if(part.acknowledge_error != ErrorCode::invalid_record_state);

@@ -134,6 +134,7 @@ ClientResult<> ShareSession::end(ShareExchange& exchange,
       }
       auto& [id, part] = *found;
       part.fetch_error = said.error_code;
+      part.fetch_error_message = said.error_message.value_or("");
       part.acknowledge_error = said.acknowledge_error_code;
       part.acquired = said.acquired_records;
       if (!part.acquired.empty()) TRY(unpack(id, part, said.records.joined()));

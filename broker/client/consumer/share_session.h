@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "broker/client/error.h"
@@ -31,6 +32,7 @@ struct ShareExchange {
     protocol::ErrorCode fetch_error = protocol::ErrorCode::none;
     std::vector<protocol::AcquiredRecords> acquired;
     std::vector<AcquiredRecord> records;  // Only those in `acquired`.
+    std::string fetch_error_message{};
   };
 
   std::int32_t broker = -1;

@@ -76,7 +76,7 @@ struct StepCause {
     TopicIdPartition partition;
     std::int32_t leader_epoch = -1;
     std::int32_t state_epoch = -1;
-    std::int64_t start_offset = -1;
+    std::int64_t start_offset = -1;  // For a read, the offset at which it has cut the state.
     std::vector<protocol::ShareStateBatch> ranges{};
   };
 

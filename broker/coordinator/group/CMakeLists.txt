@@ -1,3 +1,3 @@
-faultline_component(group
+faultline_component(group SUBFOLDERS . share
   DEPS coordinator_common config metadata protocol codec base
   LIBS fmt::fmt)

@@ -11,7 +11,7 @@
 #include "broker/coordinator/group/classic_group.h"
 #include "broker/coordinator/group/consumer_group.h"
 #include "broker/coordinator/group/offsets.h"
-#include "broker/coordinator/group/share_group.h"
+#include "broker/coordinator/group/share/share_group.h"
 
 namespace faultline::group {
 

@@ -96,7 +96,7 @@ class GroupMachine final : public coordinator::StateMachine {
       Step& step, const protocol::DeleteShareGroupOffsetsRequest& request);
   protocol::ShareGroupDescribeResponse::Group describe_share(const Step& step,
                                                              const std::string& group_id) const;
-  /// The caller must add the high watermark to the lag of each partition that has a start offset.
+  /// The lags are missing, because only the leaders of the partitions know their logs.
   protocol::DescribeShareGroupOffsetsResponse::Group describe_starts(
       const Step& step, const protocol::DescribeShareGroupOffsetsRequest::Group& request) const;
   /// The result is empty if there is no such share group.

@@ -35,12 +35,14 @@ Outcome<> serve_leader(ShareStates& states, GroupContext& context, const Uuid& t
                        const protocol::ReadShareGroupStateRequest::Topic::Partition& wanted,
                        protocol::ReadShareGroupStateResponse::Topic::Partition& result) {
   const TopicIdPartition partition{topic, wanted.partition};
-  const ShareStateValue& state = *TRY(states.read(context, partition, wanted.leader_epoch));
-  result.state_epoch = state.state_epoch;
-  result.start_offset = state.start_offset;
-  result.state_batches = state.ranges;
+  const auto [state, cut_offset] =
+      TRY(states.read(context, partition, wanted.leader_epoch, wanted.log_epochs));
+  result.state_epoch = state->state_epoch;
+  result.start_offset = state->start_offset;
+  result.state_batches = state->ranges;
+  result.cut_offset = cut_offset;
   if (auto& cause = context.step.cause)
-    cause->share_claims.push_back({partition, wanted.leader_epoch});
+    cause->share_claims.push_back({partition, wanted.leader_epoch, -1, cut_offset});
   return {};
 }
 
@@ -80,7 +82,7 @@ void serve_leader(ShareStates& states, GroupContext& context, const Request& req
 DescribedStarts::Topic::Partition described_start(std::int32_t index,
                                                   const ShareStateValue* state) {
   if (state == nullptr || state->start_offset == no_start_offset) return {index, no_start_offset};
-  return {index, state->start_offset, state->leader_epoch, -progress_offset(*state)};
+  return {index, state->start_offset, state->leader_epoch};
 }
 
 }  // namespace

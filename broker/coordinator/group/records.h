@@ -12,7 +12,7 @@
 
 #include "base/uuid.h"
 #include "broker/coordinator/common/state_machine.h"
-#include "broker/coordinator/group/share_records.h"
+#include "broker/coordinator/group/share/share_records.h"
 #include "codec/schema.h"
 
 namespace faultline::group {

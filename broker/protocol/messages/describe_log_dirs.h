@@ -90,6 +90,37 @@ struct Strays {
   }
 };
 
+/// A share-partition that cannot go on without an operator (a Faultline extension).
+struct StoppedQueue {
+  std::string group;
+  std::string topic;
+  std::int32_t partition = 0;
+  std::string why;
+
+  bool operator==(const StoppedQueue&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return field_list(field("group", &Self::group), field("topic", &Self::topic),
+                      field("partition", &Self::partition), field("why", &Self::why));
+  }
+};
+
+/// A recent election of a replica that may lack acknowledged records (a Faultline extension).
+struct UncleanElection {
+  std::string topic;
+  std::int32_t partition = 0;
+  std::int64_t age_ms = 0;
+
+  bool operator==(const UncleanElection&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return field_list(field("topic", &Self::topic), field("partition", &Self::partition),
+                      field("age_ms", &Self::age_ms));
+  }
+};
+
 struct DescribeLogDirsResponse {
   static constexpr ApiKey api_key = ApiKey::describe_log_dirs;
 
@@ -157,6 +188,8 @@ struct DescribeLogDirsResponse {
   std::vector<FullLimit> full_limits;
   TlsReport tls_report{};
   std::vector<Strays> strays{};
+  std::vector<StoppedQueue> stopped_queues{};
+  std::vector<UncleanElection> unclean_elections{};
 
   bool operator==(const DescribeLogDirsResponse&) const = default;
 
@@ -169,7 +202,9 @@ struct DescribeLogDirsResponse {
         field("is_quorum_port_open", &Self::is_quorum_port_open, tagged(own_tags + 1, 2)),
         field("full_limits", &Self::full_limits, tagged(own_tags + 2, 2)),
         field("tls_report", &Self::tls_report, tagged(own_tags + 3, 2)),
-        field("strays", &Self::strays, tagged(own_tags + 4, 2)));
+        field("strays", &Self::strays, tagged(own_tags + 4, 2)),
+        field("stopped_queues", &Self::stopped_queues, tagged(own_tags + 5, 2)),
+        field("unclean_elections", &Self::unclean_elections, tagged(own_tags + 6, 2)));
   }
 };
 

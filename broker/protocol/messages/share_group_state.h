@@ -33,6 +33,19 @@ struct ShareStateBatch {
   }
 };
 
+/// Where a leader epoch begins in a log (a Faultline extension).
+struct ShareLogEpoch {
+  std::int32_t epoch = 0;
+  std::int64_t start_offset = 0;
+
+  bool operator==(const ShareLogEpoch&) const = default;
+
+  template <class Self>
+  static constexpr auto fields() {
+    return field_list(field("epoch", &Self::epoch), field("start_offset", &Self::start_offset));
+  }
+};
+
 struct ReadShareGroupStateRequest {
   static constexpr ApiKey api_key = ApiKey::read_share_group_state;
 
@@ -40,13 +53,15 @@ struct ReadShareGroupStateRequest {
     struct Partition {
       std::int32_t partition = 0;
       std::int32_t leader_epoch = 0;
+      std::vector<ShareLogEpoch> log_epochs{};  // This field is a Faultline extension.
 
       bool operator==(const Partition&) const = default;
 
       template <class Self>
       static constexpr auto fields() {
         return field_list(field("partition", &Self::partition),
-                          field("leader_epoch", &Self::leader_epoch));
+                          field("leader_epoch", &Self::leader_epoch),
+                          field("log_epochs", &Self::log_epochs, tagged(own_tags, 0)));
       }
     };
 
@@ -83,6 +98,9 @@ struct ReadShareGroupStateResponse {
       std::int32_t state_epoch = 0;
       std::int64_t start_offset = 0;
       std::vector<ShareStateBatch> state_batches{};
+      /// A Faultline extension: the offset from which this read has made the state forget its
+      /// records, because the log has others there.
+      std::int64_t cut_offset = -1;
 
       bool operator==(const Partition&) const = default;
 
@@ -92,7 +110,8 @@ struct ReadShareGroupStateResponse {
             field("partition", &Self::partition), field("error_code", &Self::error_code),
             field("error_message", &Self::error_message), field("state_epoch", &Self::state_epoch),
             field("start_offset", &Self::start_offset),
-            field("state_batches", &Self::state_batches));
+            field("state_batches", &Self::state_batches),
+            field("cut_offset", &Self::cut_offset, tagged(own_tags, 0)));
       }
     };
 

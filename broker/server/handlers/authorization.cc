@@ -40,10 +40,7 @@ bool may_use_transactional_id(const HandlerContext& context,
 
 ErrorCode write_error(const HandlerContext& context, const protocol::ProduceRequest::Topic& topic) {
   if (topic.name.empty() && !topic.topic_id.is_zero()) return ErrorCode::unknown_topic_id;
-  return is_granted(context, context.caller.writable_topics, acl::Operation::write,
-                    acl::ResourceType::topic, topic.name)
-             ? ErrorCode::none
-             : ErrorCode::topic_authorization_failed;
+  return may_write(context, topic.name) ? ErrorCode::none : ErrorCode::topic_authorization_failed;
 }
 
 }  // namespace
@@ -51,6 +48,11 @@ ErrorCode write_error(const HandlerContext& context, const protocol::ProduceRequ
 bool may_read(const HandlerContext& context, std::string_view topic) {
   return !is_checked(context) || is_granted(context, context.caller.readable_topics,
                                             acl::Operation::read, acl::ResourceType::topic, topic);
+}
+
+bool may_write(const HandlerContext& context, std::string_view topic) {
+  return !is_checked(context) || is_granted(context, context.caller.writable_topics,
+                                            acl::Operation::write, acl::ResourceType::topic, topic);
 }
 
 std::vector<protocol::ProduceResponse::Topic> take_unwritable(const HandlerContext& context,

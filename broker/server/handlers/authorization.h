@@ -29,6 +29,8 @@ inline access::Access access_of(const HandlerContext& context) {
 /// a fetch session do not list all partitions, so the handler calls this for each partition that it
 /// reads or reports.
 bool may_read(const HandlerContext& context, std::string_view topic);
+/// Like may_read(), for the Write permission.
+bool may_write(const HandlerContext& context, std::string_view topic);
 
 /// Removes the topics that the caller may not write to. Removes all topics if a batch is
 /// transactional and the caller lacks Write on the transactional id (CVE-2018-17196). Returns: the

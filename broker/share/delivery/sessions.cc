@@ -28,7 +28,7 @@ Outcome<> Sessions::check_count(std::uint64_t connection) const {
 }
 
 Outcome<SessionPtr> Sessions::open(const Sender& sender, std::uint64_t connection) {
-  const auto& [group, member, principal] = sender;
+  const auto& [group, member, principal, client_id] = sender;
   if (const auto old = all_.find({group, member.text()}); old != all_.end()) {
     if (old->second->principal != principal)
       return ApiError(ErrorCode::group_authorization_failed, "another user has this member id");

@@ -27,6 +27,7 @@ struct Sender {
   std::string_view group;
   MemberId member;
   std::string_view principal{};
+  std::string_view client_id{};
 };
 
 struct Session {

@@ -11,8 +11,8 @@ namespace {
 bool can_merge(const Range& a, const Range& b) {
   if (a.state != b.state || a.count != b.count) return false;
   if (a.is_finished()) return true;
-  if (a.unit != b.unit || a.is_exhausted != b.is_exhausted) return false;
-  return a.state != RecordState::acquired || (a.owner == b.owner && a.deadline == b.deadline);
+  if (a.unit != b.unit || a.is_exhausted != b.is_exhausted || a.owner != b.owner) return false;
+  return a.state != RecordState::acquired || a.deadline == b.deadline;
 }
 
 }  // namespace
@@ -79,7 +79,7 @@ void Window::change(std::span<const Offsets> parts, const Change& apply) {
 
 void Window::move_to(Range& range, RecordState state) {
   range.state = state;
-  range.owner = {};
+  if (state != RecordState::archiving) range.owner = {};
   range.changed_in = ++version_;
 }
 

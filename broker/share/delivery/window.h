@@ -46,8 +46,10 @@ struct Range : Offsets {
   /// The offsets that entered the window together with these: Kafka's "in-flight batch".
   Offsets unit{};
   bool is_exhausted = false;  // Whether the attempts have run out.
-  MemberId owner{};           // The owner and the deadline matter only for acquired records.
-  Time deadline = no_deadline;
+  /// The holder of the lock. A record that waits for its dead letter keeps its last holder, who
+  /// pays for the letter.
+  MemberId owner{};
+  Time deadline = no_deadline;   // It matters only for acquired records.
   std::uint64_t changed_in = 0;  // The Window::version() that has the last change to be stored.
 
   bool is_finished() const {

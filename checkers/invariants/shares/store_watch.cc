@@ -23,6 +23,12 @@ void compare_stored(const StoredShare& seen, const StoredShare& expected,
                          describe(expected.records.at(*offset))));
 }
 
+void forget_from(std::int64_t end, ShareRecords& records) {
+  records.start = std::min(records.start, end);
+  for (ShareRun& run : records.runs) run.last = std::min(run.last, end - 1);
+  std::erase_if(records.runs, [](const ShareRun& run) { return run.last < run.first; });
+}
+
 }  // namespace
 
 std::vector<Finding> StoreWatch::observe(const StoreStep& step) {
@@ -60,6 +66,9 @@ StoredShare StoreWatch::expected_state(const StoreStep& step, const TopicIdParti
   const auto sibling = states_.lower_bound({partition.topic_id, 0});
   if (is_new && sibling != states_.end() && sibling->first.topic_id == partition.topic_id)
     state.records.start = 0;
+  // So may they to a topic that is made under a subscription. A step does not show which that is.
+  if (is_new && step.had_members && step.after.at(partition).records.start == 0)
+    state.records.start = 0;
 
   for (const auto& [target, request] : step.requested) {
     if (target != partition) continue;
@@ -73,6 +82,10 @@ StoredShare StoreWatch::expected_state(const StoreStep& step, const TopicIdParti
           "the coordinator serves leader epoch {} after {}", request.leader_epoch,
           state.leader_epoch);
     state.leader_epoch = request.leader_epoch;
+    if (step.kind == StoreStep::Kind::read && request.records.start >= 0) {
+      forget_from(request.records.start, state.records);
+      is_new = true;
+    }
     if (step.kind != StoreStep::Kind::write) continue;
     if (request.state_epoch != state.state_epoch)
       add(findings, {anomaly::share_stale_epoch, "state"}, {},

@@ -24,7 +24,8 @@ struct StoreStep {
   enum class Kind : std::uint8_t { other, read, write, reset };
 
   Kind kind = Kind::other;
-  /// What the accepted request has said. A reset without any deletes states.
+  /// What the accepted request has said. A reset without any deletes states. The start offset of a
+  /// read is where it has cut the state, or -1.
   std::vector<std::pair<TopicIdPartition, StoredShare>> requested{};
   bool had_members = false;
   StoredShares after{};

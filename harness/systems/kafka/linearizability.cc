@@ -31,7 +31,8 @@ bool may_lose_committed(const RunState& state, const std::string& topic) {
   if (state.allows_unclean_election(topic) || tolerates(scenario, checkers::anomaly::lost_write))
     return true;
   // A topic that is made again begins at offset 0, and ListOffsets does not say which it means.
-  if (any_admin_does(scenario, AdminAction::recreate_topic)) return true;
+  if (any_admin_does(scenario, AdminAction::recreate_topic) && !topic.starts_with("__"))
+    return true;
   return std::ranges::any_of(scenario.faults, [&](const FaultSpec& fault) {
     return endangers_data(scenario, fault.kind, fault) ||
            (!state.syncs(topic) && loses_page_cache(fault.kind));

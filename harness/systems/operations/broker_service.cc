@@ -10,7 +10,7 @@
 #include "broker/health/diagnosis.h"
 #include "broker/log/trace_points.h"
 #include "broker/node/format.h"
-#include "broker/server/run_container.h"
+#include "broker/registry/run_registered.h"
 #include "harness/systems/broker_disks/log_erasure_monitor.h"
 #include "harness/systems/broker_disks/second_disk.h"
 #include "harness/systems/operations/broker_commands.h"
@@ -42,11 +42,8 @@ StorageFormat founding_format(const Site& site, std::int32_t id) {
     voters.push_back(
         {replica_key(founder, first_directory(site, founder)), to_string(listed.address)});
   }
-  const bool is_first_voter = site.founders.contains(id) && site.founders.at(id).is_voter;
-  return {.node_id = id,
-          .cluster_id = site.credentials,
-          .directory_id = first_directory(site, id),
-          .voters = is_first_voter ? raft::VoterSet(std::move(voters)) : raft::VoterSet()};
+  return format_among(raft::VoterSet(std::move(voters)), id, site.credentials,
+                      first_directory(site, id));
 }
 
 template <class Value>
@@ -111,6 +108,10 @@ class BrokerService final : public Service {
       problems = health::diagnose(TRY(health::observe(cluster.admin, cluster.deadline)));
       return {};
     }));
+    // The ledger knows whether an unclean election has lost anything.
+    std::erase_if(problems, [](const health::Problem& problem) {
+      return problem.id == health::recent_unclean_election;
+    });
     return problems.empty() ? Result<>() : Error(Errc::closed, problems.front().what);
   }
 
@@ -193,6 +194,10 @@ class BrokerService final : public Service {
 
   void note_restore() override { logs_.note_restore(); }
   void note_emptied(const Member& member) override { foundings_.forget(member.machine->node()); }
+  void note_moved(const Member& from, const Member& to) override {
+    foundings_.move(from.machine->node(), to.machine->node());
+  }
+  void note_zookeeper_emptied() override { foundings_.allow_other_clusters(); }
 
   Result<> prepare(Env& env, const Site& site) override {
     return command(env, site, [&](const Administration& cluster) -> ClientResult<> {
@@ -238,8 +243,8 @@ class BrokerService final : public Service {
                            const std::vector<FurtherDisk>& further) {
     if (!config.in_container) return run_broker(process.env, config, process.stop, watch, further);
     const ClusterKey key = *std::exchange(config.cluster_key, std::nullopt);
-    return run_container(process.env, config, {.own_key = [key] { return key; }}, process.stop,
-                         watch, further);
+    return run_container_node(process.env, config, {.own_key = [key] { return key; }}, process.stop,
+                              watch, further);
   }
 
   BrokerConfig config_of(const Site& site, const Member& member) const {
@@ -249,6 +254,22 @@ class BrokerService final : public Service {
     std::ranges::copy(id_from(site.credentials).bytes, config.cluster_key.emplace().secret.begin());
     config.reports_changes = true;
     config.in_container = cluster_.containers;
+    if (cluster_.zookeeper.low) {
+      const BrokerConfig unset;
+      config.zookeeper_connect = to_string(Endpoint{zookeeper_host, client_port});
+      config.host_name = member.host;
+      config.cluster_id = unset.cluster_id;
+      config.process_roles = unset.process_roles;
+      config.controller_listeners = unset.controller_listeners;
+      config.controller_quorum_bootstrap_servers = unset.controller_quorum_bootstrap_servers;
+      config.generates_node_id = cluster_.automatic_ids.low;
+      if (config.generates_node_id) config.node_id = unset.node_id;
+    }
+    if (cluster_.slow_copies.low) {
+      // The clients write about a quarter of this rate.
+      config.follower_replication_throttled_rate = 4000;
+      config.replica_fetch_response_max_bytes = 500;
+    }
     if (cluster_.small_files.low) {
       config.topic_defaults.segment_bytes = 1024;
       config.metadata_log_max_record_bytes_between_snapshots = 1024;

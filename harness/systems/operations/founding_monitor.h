@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <string>
 
 #include "harness/run/run.h"
 #include "quorum/node/node.h"
@@ -19,12 +20,23 @@ class FoundingMonitor {
   void watch(sim::NodeId machine, quorum::Node& node);
   /// Call it when the machine has got an empty disk.
   void forget(sim::NodeId machine) { founders_.erase(machine); }
+  /// Call it when a disk has gone to another machine.
+  void move(sim::NodeId from, sim::NodeId to);
+  /// From now on only voters with the same cluster id are compared. An empty broker cannot tell an
+  /// emptied ZooKeeper from a new one, and begins a cluster with another id there.
+  void allow_other_clusters() { allows_other_clusters_ = true; }
 
  private:
-  void compare(sim::NodeId machine, const raft::Core& core);
+  struct Founding {
+    std::string cluster_id;
+    raft::VoterSet voters;
+  };
+
+  void compare(sim::NodeId machine, const quorum::Node& node);
 
   Run& run_;
-  std::map<sim::NodeId, raft::VoterSet> founders_;
+  std::map<sim::NodeId, Founding> founders_;
+  bool allows_other_clusters_ = false;
   bool has_reported_ = false;
 };
 

@@ -154,7 +154,13 @@ Result<> Operator::follow(Procedure procedure) {
     case Procedure::change_topics: return change_topics();
     case Procedure::restart_container:
     case Procedure::empty_container:
+    case Procedure::recreate_container:
+    case Procedure::replace_container:
     case Procedure::cut_off_container: return disturb_container();
+    case Procedure::restart_zookeeper:
+    case Procedure::empty_zookeeper: return disturb_zookeeper();
+    case Procedure::replace_containers_in_turn: return replace_containers_in_turn();
+    case Procedure::copy_container: return copy_container();
   }
   return {};
 }

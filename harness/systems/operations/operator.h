@@ -22,6 +22,9 @@ namespace faultline::harness::operations {
 inline constexpr std::string_view voters_changed_by_one_file = "voters-changed-by-one-file";
 inline constexpr checkers::RuleSet voters_compared{"lists of the voters that were compared",
                                                    {voters_changed_by_one_file}};
+inline constexpr std::string_view copy_took_part = "copy-took-part";
+inline constexpr checkers::RuleSet copies_started{"copies of volumes that were started",
+                                                  {copy_took_part}};
 
 class Operator {
  public:
@@ -48,6 +51,7 @@ class Operator {
     Ledger::Mark writes;
   };
   static constexpr std::size_t voters_max = 7;
+  static constexpr std::int32_t zookeeper_id = 0;  // It stands for the containers' ZooKeeper.
   using Filter = std::function<bool(const Member&)>;
 
   // operator.cc
@@ -123,7 +127,16 @@ class Operator {
   // containers.cc
   Result<> run_containers();
   void start_later(const Member& node, Duration delay);
+  void start_zookeeper_later(Duration delay);
   Result<> disturb_container();
+  Result<> remove_container(const Member& node);
+  void move_container(Member& node);
+  void empty_volume(const Member& node);
+  Result<> disturb_zookeeper();
+  Result<> stop_zookeeper(bool empties);
+  Result<> replace_containers_in_turn();
+  Result<> copy_container();
+  bool has_zookeeper() const { return spec_.cluster.zookeeper.low; }
   Result<> settle_containers();
   Result<> empty_all_containers();
 
@@ -158,6 +171,7 @@ class Operator {
   std::int64_t hosts_named_ = 0;
   std::int32_t last_id_ = 0;
   Site site_;
+  Machine* zookeeper_ = nullptr;
   std::vector<Member> retired_;  // The nodes that were left behind, with their disks and settings.
   /// The correct files with which each node was started so far.
   std::map<std::int32_t, std::set<Settings>> files_of_node_;
@@ -166,6 +180,7 @@ class Operator {
   bool has_edited_files_ = false;
   bool are_clients_stopped_ = true;
   bool has_had_intruders_ = false;
+  bool has_settled_ = false;  // Whether the containers have been a healthy cluster.
   std::set<std::int32_t>
       emptied_;  // The containers that were emptied since `health` last succeeded.
   std::map<std::int32_t, std::uint64_t> planned_start_;  // A later plan replaces an earlier one.

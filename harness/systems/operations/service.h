@@ -63,6 +63,9 @@ class Service {
   virtual void note_restore() {}
   /// Call it when a container has lost its disk.
   virtual void note_emptied(const Member&) {}
+  /// Call it when a container's volume has gone to another machine.
+  virtual void note_moved(const Member& /*from*/, const Member& /*to*/) {}
+  virtual void note_zookeeper_emptied() {}
 
   // --- clients ---
 
@@ -79,6 +82,8 @@ class Service {
 /// The arguments outlive the service.
 std::unique_ptr<Service> broker_service(Run& run, ErasureMonitor& erasures);
 std::unique_ptr<Service> zookeeper_service(Run& run, ErasureMonitor& erasures);
+/// Returns the ZooKeeper of a Compose file. `erasures` outlives the unit.
+Unit standalone_zookeeper(ErasureMonitor& erasures);
 
 /// The pause between two writes of a client.
 inline constexpr Duration write_pause = 250ms;

@@ -15,6 +15,8 @@ namespace faultline::harness::operations {
 
 inline constexpr std::uint16_t client_port = 9092;
 inline constexpr std::uint16_t quorum_port = 9093;
+/// The name of the ZooKeeper of containers, which listens on `client_port`.
+inline constexpr const char* zookeeper_host = "zookeeper.production";
 
 /// A node as a settings file lists it.
 struct ListedNode {

@@ -32,6 +32,11 @@ bool takes_node(Procedure procedure) {
                               change_setting, edit_files});
 }
 
+bool needs_zookeeper(Procedure procedure) {
+  using enum Procedure;
+  return is_among(procedure, {restart_zookeeper, empty_zookeeper, copy_container});
+}
+
 bool is_about_dns(Mistake mistake) { return mistake >= Mistake::slow_dns; }
 
 /// Returns whether the operator can make this mistake during this procedure.
@@ -164,15 +169,22 @@ Step sample_file_step(const OperationsSpec& spec, bool makes_mistakes, RandomStr
 
 /// Founding takes a few hundred milliseconds, and its windows are much shorter. So each order of
 /// magnitude of a time is as likely as the next.
-Step sample_container_step(RandomStream random) {
+Step sample_container_step(const Cluster& cluster, RandomStream random) {
   using enum Procedure;
-  constexpr std::array procedures{wait,
-                                  restart_container,
-                                  restart_container,
-                                  empty_container,
-                                  empty_container,
-                                  cut_off_container,
-                                  cut_off_container};
+  std::vector procedures{wait,
+                         wait,
+                         restart_container,
+                         restart_container,
+                         empty_container,
+                         cut_off_container,
+                         cut_off_container,
+                         recreate_container,
+                         recreate_container,
+                         replace_container,
+                         replace_containers_in_turn};
+  if (cluster.zookeeper.low)
+    procedures.insert(procedures.end(), {wait, recreate_container, recreate_container,
+                                         restart_zookeeper, empty_zookeeper, copy_container});
   const auto time_up_to = [&](std::int64_t doublings) {
     return std::chrono::milliseconds(
         random.between(0, std::int64_t{16} << random.between(0, doublings)));
@@ -194,16 +206,26 @@ void check_containers(const OperationsSpec& spec, Problems& problems) {
        spec.cluster.replicas.low < 3))
     problems.add("cluster.containers",
                  "only brokers take this key, and not with random_procedures or replicas");
+  const Cluster& cluster = spec.cluster;
+  if (!has_containers && (cluster.zookeeper.high || cluster.slow_copies.high))
+    problems.add("cluster", "zookeeper and slow_copies need cluster.containers = true");
+  if (cluster.automatic_ids.high && !cluster.zookeeper.high)
+    problems.add("cluster.automatic_ids", "this key needs cluster.zookeeper = true");
+  if (cluster.zookeeper.low && cluster.dedicated_controllers.low)
+    problems.add("cluster.dedicated_controllers", "brokers with ZooKeeper have no such nodes");
+
   for (std::size_t i = 0; i < spec.steps.size(); ++i) {
     const Step& step = spec.steps[i];
+    if (needs_zookeeper(step.procedure) && !cluster.zookeeper.low)
+      problems.add(item_path("step", i), "this step needs cluster.zookeeper = true");
     const bool is_of_containers = step.procedure >= Procedure::restart_container;
     const bool only_waits = step.procedure == Procedure::wait && step.mistake == Mistake::none;
     if (!has_containers && (is_of_containers || step.after != Duration()))
       problems.add(item_path("step", i), "this step needs cluster.containers = true");
     if (has_containers && !is_of_containers && !only_waits)
       problems.add(item_path("step", i),
-                   "containers take only restart_container, empty_container, cut_off_container and "
-                   "wait, without a mistake");
+                   "containers take only wait and their own steps, such as restart_container, "
+                   "without a mistake");
   }
 }
 
@@ -288,6 +310,12 @@ EnumNames<Procedure> names_of(Procedure) {
       {restart_container, "restart_container"},
       {empty_container, "empty_container"},
       {cut_off_container, "cut_off_container"},
+      {recreate_container, "recreate_container"},
+      {replace_container, "replace_container"},
+      {restart_zookeeper, "restart_zookeeper"},
+      {empty_zookeeper, "empty_zookeeper"},
+      {replace_containers_in_turn, "replace_containers_in_turn"},
+      {copy_container, "copy_container"},
   });
   return names;
 }
@@ -377,6 +405,9 @@ void describe(Fields& fields, Cluster& cluster) {
   fields.add("admin_client", cluster.admin_client);
   fields.add("reconfig", cluster.reconfig);
   fields.add("containers", cluster.containers, fixed);
+  fields.add("zookeeper", cluster.zookeeper);
+  fields.add("automatic_ids", cluster.automatic_ids);
+  fields.add("slow_copies", cluster.slow_copies);
 }
 
 void describe(Fields& fields, OperationsSpec& spec) {
@@ -455,6 +486,15 @@ void sample_spec(SampledScenario& sampled) {
   fix_flag(sampled, "dedicated_controllers", cluster.dedicated_controllers);
   fix_flag(sampled, "admin_client", cluster.admin_client);
   fix_flag(sampled, "reconfig", cluster.reconfig);
+  fix_flag(sampled, "zookeeper", cluster.zookeeper);
+  if (!cluster.zookeeper.low) cluster.automatic_ids = {false, false};
+  fix_flag(sampled, "automatic_ids", cluster.automatic_ids);
+  fix_flag(sampled, "slow_copies", cluster.slow_copies);
+  if (cluster.zookeeper.low) {
+    cluster.dedicated_controllers = {false, false};
+    // `health` warns of two brokers, because only one of them votes.
+    if (cluster.voters.low + cluster.observers.low == 2) cluster.observers = {2, 2};
+  }
 
   sampled.fix("random_steps", spec.random_steps);
   const RandomSource steps = sampled.source.child("steps");
@@ -464,7 +504,7 @@ void sample_spec(SampledScenario& sampled) {
   for (std::int64_t i = 0; i < spec.random_steps.low; ++i) {
     const RandomStream random = steps.stream(std::to_string(i));
     if (cluster.containers) {
-      spec.steps.push_back(sample_container_step(random));
+      spec.steps.push_back(sample_container_step(cluster, random));
       continue;
     }
     spec.steps.push_back(spec.random_procedures == Repertoire::files

@@ -43,6 +43,13 @@ enum class Procedure : std::uint8_t {
   restart_container,
   empty_container,
   cut_off_container,
+  recreate_container,  // At a new address, on its volume.
+  replace_container,   // At a new address, without its volume.
+  restart_zookeeper,
+  empty_zookeeper,
+  // These two wait for `health` before they begin.
+  replace_containers_in_turn,
+  copy_container,
 };
 EnumNames<Procedure> names_of(Procedure);
 
@@ -137,6 +144,13 @@ struct Cluster {
   Range<bool> admin_client{false, false};
   Range<bool> reconfig{false, false};  // ZooKeeper's reconfigEnabled.
   bool containers = false;             // Nobody formats the brokers: they run as with --container.
+  // Only containers have the following settings.
+  /// Whether they name a ZooKeeper instead of voters. `voters` and `observers` only count them
+  /// then.
+  Range<bool> zookeeper{false, false};
+  Range<bool> automatic_ids{false, false};  // broker.id=-1, which needs `zookeeper`.
+  /// Whether an empty replica takes seconds to catch up, as if the logs were large.
+  Range<bool> slow_copies{false, false};
 };
 
 struct OperationsSpec {

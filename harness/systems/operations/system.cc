@@ -25,6 +25,9 @@ Catalog operations_catalog() {
                  "docs/zookeeper/reference.md"},
                 {second_founding, checkers::Severity::safety, "quorum",
                  "containers found a cluster only if no voter has the data of another",
+                 "docs/broker/founding.md"},
+                {copy_took_part, checkers::Severity::safety, "quorum",
+                 "a copy of a volume runs neither beside its original nor after it has run on",
                  "docs/broker/founding.md"}},
       .scenario_folder = "procedures/",
       .scenarios = {built_in_scenarios().begin(), built_in_scenarios().end()}};

@@ -167,6 +167,22 @@ class ZooKeeperService final : public Service {
 
 }  // namespace
 
+Unit standalone_zookeeper(ErasureMonitor& erasures) {
+  return [&erasures](const Process& process) -> Result<> {
+    zookeeper::ServerConfig config;
+    config.client_port = client_port;
+    config.disk_reserve_bytes = 0;
+    TRY(config.complete());
+    const auto opened = [&](zookeeper::Service& service) {
+      erasures.note_opened(process.node);
+      process.on_opened(service.replica.node());
+    };
+    return zookeeper::run_server(
+        process.env, config, process.stop,
+        {.on_opened = opened, .on_ready = [&](const Endpoint&) { process.on_ready(); }});
+  };
+}
+
 std::unique_ptr<Service> zookeeper_service(Run& run, ErasureMonitor& erasures) {
   return std::make_unique<ZooKeeperService>(run, erasures);
 }

@@ -33,9 +33,15 @@ std::string Node::logged_address(raft::NodeId node) const {
   return voter != nullptr ? voter->endpoint : "";
 }
 
-std::string Node::configured_address(raft::NodeId node) const {
+std::optional<Endpoint> Node::configured_endpoint(raft::NodeId node) const {
+  if (registry_) return registry_->find(node);
   const auto configured = config_.bootstrap.find(node);
-  return configured != config_.bootstrap.end() ? to_string(configured->second) : "";
+  return configured != config_.bootstrap.end() ? std::optional(configured->second) : std::nullopt;
+}
+
+std::string Node::configured_address(raft::NodeId node) const {
+  const std::optional<Endpoint> configured = configured_endpoint(node);
+  return configured ? to_string(*configured) : "";
 }
 
 // --- this node's address ---
@@ -179,8 +185,9 @@ void Node::run_check(const raft::ReplicaKey& voter, AddressCheck& check) {
   const Result<Endpoint> address = parse_endpoint(check.address);
   Result<> answered = address ? check_address(voter, *address) : address.error();
   // Each zoo.cfg may have its own name for a server, and a server dials that name first.
-  if (!answered && config_.settings_confirm_moves && config_.bootstrap.contains(voter.node))
-    answered = check_address(voter, config_.bootstrap.at(voter.node));
+  const std::optional<Endpoint> configured = configured_endpoint(voter.node);
+  if (!answered && settings_confirm_moves() && configured)
+    answered = check_address(voter, *configured);
   check.is_running = false;
   if (!answered && answered.error() == Errc::cancelled) return;
 
@@ -196,7 +203,7 @@ void Node::record_confirmed_moves() {
   std::map<raft::NodeId, std::string> configured;
   for (const raft::Voter& voter : core_.voters()) {
     const raft::NodeId node = voter.key.node;
-    if (config_.bootstrap.contains(node)) configured[node] = configured_address(node);
+    if (configured_endpoint(node)) configured[node] = configured_address(node);
     const auto known = admitted_.find(node);
     if (known != admitted_.end() && known->second.key == voter.key && transport_.has_link(node))
       processes[node] = known->second.process;
@@ -281,7 +288,7 @@ std::vector<raft::NodeProblem> Node::problems(std::uint64_t read_round) const {
 
   const std::string own = logged_address(config_.self.node);
   const bool has_moved =
-      !own.empty() && process_.location == raft::Location::moved && !config_.settings_confirm_moves;
+      !own.empty() && process_.location == raft::Location::moved && !settings_confirm_moves();
   if (has_moved || is_unreachable_leader()) {
     found.push_back({Kind::stale_address, config_.self.node,
                      fmt::format("node {} does not answer at {}", config_.self.node.value(), own)});

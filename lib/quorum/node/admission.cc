@@ -48,6 +48,11 @@ Result<> Node::admit(const ClusterMessage& first, const Origin& origin) {
   };
   if (is_admitted()) return {};
 
+  // A voter that has just moved has registered before it has dialled this node.
+  const bool may_have_moved = registry_ && first.process && core_.voters().find(node) != nullptr &&
+                              first.process->address != configured_address(node);
+  if (may_have_moved) registry_->refresh();
+
   raft::Arrival arrival = arrival_of(first, origin);
   const auto refused = refused_.find(node);
   const bool was_just_refused = refused != refused_.end() &&
@@ -89,10 +94,11 @@ raft::Arrival Node::arrival_of(const ClusterMessage& first, const Origin& origin
   arrival.has_voters_directory = core_.voters().contains(key);
   arrival.is_ahead = first.history && first.history->commit > core_.history().commit;
   arrival.has_other_history = first.cluster_id != config_.cluster_id || divergence_of(first);
-  arrival.own_location = process_.location;
+  // A registry says where the peers are, also to a node that has moved.
+  arrival.own_location = registry_ ? raft::Location::at_home : process_.location;
   arrival.has_leader = live_leader(core_, env_.clock.now()).has_value();
   arrival.knows_voters = !core_.voters().empty();
-  arrival.settings_confirm_moves = config_.settings_confirm_moves;
+  arrival.settings_confirm_moves = settings_confirm_moves();
   arrival.admits_replacement_elsewhere = config_.admits_replacement_elsewhere;
   if (origin.dialled && to_string(*origin.dialled) == arrival.expected_address())
     arrival.answer = raft::Answer::newcomer;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -11,6 +12,15 @@
 #include "quorum/raft/config.h"
 
 namespace faultline::quorum {
+
+/// A service outside the quorum at which each process registers its address before it runs, and
+/// which lets only one process have a node's id.
+struct AddressRegistry {
+  /// Returns the node's address as of the last read. Must not suspend.
+  std::function<std::optional<Endpoint>(raft::NodeId)> find;
+  /// Tries to read the addresses again. Suspends for a bounded time.
+  std::function<void()> refresh;
+};
 
 struct NodeConfig {
   std::string cluster_id;

@@ -330,9 +330,8 @@ std::optional<Endpoint> Node::endpoint_of(raft::NodeId node, std::uint32_t misse
     if (endpoint && std::ranges::find(known, *endpoint) == known.end()) known.push_back(*endpoint);
   };
 
-  const auto configured = config_.bootstrap.find(node);
-  if (config_.settings_confirm_moves && configured != config_.bootstrap.end())
-    add(configured->second);
+  const std::optional<Endpoint> configured = configured_endpoint(node);
+  if (settings_confirm_moves() && configured) add(*configured);
 
   // The log of a copied directory has the addresses of its original's cluster.
   const bool trusts_log = process_.location == raft::Location::at_home;
@@ -344,7 +343,7 @@ std::optional<Endpoint> Node::endpoint_of(raft::NodeId node, std::uint32_t misse
   if (hinted && !log_knows) add(hint_->endpoint);
   if (voter != nullptr) add(parse_endpoint(voter->endpoint));
   if (hinted) add(hint_->endpoint);
-  if (configured != config_.bootstrap.end()) add(configured->second);
+  if (configured) add(*configured);
 
   if (known.empty()) return std::nullopt;
   // Try the addresses in turn. If a voter has moved, both the log and other nodes' hints still have

@@ -145,6 +145,9 @@ class Node {
 
   // --- identities and addresses (quorum/raft/identity.h) ---
 
+  /// From now on the registry takes the place of NodeConfig::bootstrap for addresses, and confirms
+  /// moves as with NodeConfig::settings_confirm_moves. Call it before run().
+  void use_registry(AddressRegistry registry) { registry_ = std::move(registry); }
   /// Succeeds if the process that answers at `address` has this key, and is not a copy of a running
   /// node. Suspends. Errors: as Network::connect and Stream; invalid_argument (another process
   /// answers). The detail is a sentence for the operator.
@@ -287,7 +290,9 @@ class Node {
 
   // addresses.cc
   std::string logged_address(raft::NodeId node) const;
+  std::optional<Endpoint> configured_endpoint(raft::NodeId node) const;
   std::string configured_address(raft::NodeId node) const;
+  bool settings_confirm_moves() const { return config_.settings_confirm_moves || registry_; }
   void update_process();
   void reached_at(const std::string& address);
   Result<> find_own_address();
@@ -360,6 +365,7 @@ class Node {
   std::vector<Slice> incoming_;  // The chunks of a snapshot that is being received.
 
   // The state for identifying processes.
+  std::optional<AddressRegistry> registry_;
   OwnAddress own_address_;
   raft::Process process_;
   std::map<raft::NodeId, Admitted> admitted_;

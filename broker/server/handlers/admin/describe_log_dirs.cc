@@ -10,6 +10,7 @@
 #include "broker/node/full_limits.h"
 #include "broker/replica/repair/repair.h"
 #include "broker/server/handlers/handler.h"
+#include "broker/share/manager.h"
 
 namespace faultline {
 namespace {
@@ -98,6 +99,10 @@ protocol::DescribeLogDirsResponse handle(HandlerContext context,
   response.is_quorum_port_open = context.broker.tls().is_quorum_port_open();
   for (const auto& [name, partitions] : full_limits(context.broker))
     response.full_limits.push_back(describe_limit(name, partitions));
+  response.stopped_queues = context.broker.shares().stopped_queues();
+  const Time now = context.env.clock.now();
+  for (const auto& [name, time] : context.broker.unclean_elections().recent(now))
+    response.unclean_elections.push_back({name.topic, name.partition, (now - time) / 1ms});
 
   std::map<TopicPartition, std::shared_ptr<Partition>> here;
   for (const std::shared_ptr<Partition>& partition : context.broker.replicas().partitions())

@@ -87,6 +87,17 @@ std::optional<BrokerQuotas::Meter> BrokerQuotas::meter(const Caller& caller,
   return meter_of(kind, *rule);
 }
 
+share::Allowance BrokerQuotas::charge_letters(const share::Payer& payer, std::size_t bytes) {
+  constexpr QuotaKind kind = QuotaKind::producer_byte_rate;
+  const std::optional<quota::Rule> rule =
+      quota::rule_for_client(image_.quotas(kind), user_of(payer.principal), payer.client_id);
+  if (!rule) return {};
+  const Meter meter = meter_of(kind, *rule);
+  const Duration delay = meter.charge(static_cast<std::int64_t>(bytes));
+  const std::int64_t available = meter.bucket.available(meter.now, meter.limit);
+  return {delay, static_cast<std::size_t>(std::max<std::int64_t>(available, 0))};
+}
+
 void BrokerQuotas::mute(Caller& caller, Duration delay) const {
   if (delay <= Duration()) return;
   Throttle& throttle = caller.throttle;

@@ -14,6 +14,7 @@
 #include "broker/protocol/frame.h"
 #include "broker/quota/budgets.h"
 #include "broker/server/handlers/caller.h"
+#include "broker/share/payer.h"
 #include "runtime/env.h"
 
 namespace faultline {
@@ -42,6 +43,8 @@ class BrokerQuotas {
   /// Returns nothing if the caller has no such quota.
   std::optional<Meter> meter(const Caller& caller, std::string_view client_id,
                              metadata::QuotaKind kind);
+  /// See share::ChargeLetters.
+  share::Allowance charge_letters(const share::Payer& payer, std::size_t bytes);
   /// Stops reading the caller's requests for `delay`. If there are several delays, the longest
   /// applies.
   void mute(Caller& caller, Duration delay) const;

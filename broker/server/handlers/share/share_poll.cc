@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "broker/server/handlers/authorization.h"
+#include "broker/server/handlers/quotas/broker_quotas.h"
 #include "broker/server/handlers/quotas/handlers.h"
 
 namespace faultline {
@@ -116,8 +117,10 @@ class SharePoll : ShareFetchCall {
     constexpr Duration idle_check_interval = 5s;
     Readiness found;
     bool is_turn_taken = false;
+    const Outcome<> may_cause_letters = check_dead_letter_right(context, session.group);
     for (Target& target : targets_) {
       target.next_offset.reset();
+      if (target.outcome) target.outcome = may_cause_letters;
       if (target.outcome) target.outcome = attach(target);
       has_error_ |= !target.outcome;
       if (!target.outcome) continue;
@@ -163,6 +166,8 @@ class SharePoll : ShareFetchCall {
 
   Result<> acquire() {
     constexpr std::size_t partition_bytes_max = 4 << 20;  // A read is verified in one step.
+    const share::Sender sender{session.group, session.member, session.principal,
+                               client_id_of(*context.caller.throttle.responding)};
     for (Target& target : targets_) {
       if (demand_.max_records <= 0 || bytes_left_ == 0) break;
       if (!target.next_offset || !target.source->check_open()) continue;
@@ -179,7 +184,7 @@ class SharePoll : ShareFetchCall {
         memory.correct_to(0);
         TRY(memory.grow(held_bytes_ + bytes));
       }
-      take(target, target.source->fetch(session.member, demand_, max_bytes, first_bytes_max,
+      take(target, target.source->fetch(sender, demand_, max_bytes, first_bytes_max,
                                         [this] { return is_wanted(); }));
       memory.correct_to(held_bytes_);
       maybe_yield();
@@ -225,6 +230,14 @@ Outcome<std::shared_ptr<Partition>> readable_leader(HandlerContext context,
       TRY(context.broker.replicas().partition(id.topic_id, id.partition));
   if (!partition->leads()) return ApiError(ErrorCode::not_leader_or_follower);
   return partition;
+}
+
+Outcome<> check_dead_letter_right(HandlerContext context, std::string_view group) {
+  if (!is_checked(context)) return {};
+  const std::string topic = context.broker.shares().dead_letter_topic(group);
+  if (topic.empty() || may_write(context, topic)) return {};
+  return ApiError(ErrorCode::topic_authorization_failed,
+                  "a member needs the right Write on its group's dead-letter topic " + topic);
 }
 
 void poll_shares(const ShareFetchCall& call, ShareResults& results) {

@@ -20,6 +20,10 @@ using ShareResults = std::map<TopicIdPartition, protocol::ShareFetchResponse::To
 Outcome<std::shared_ptr<Partition>> readable_leader(HandlerContext context,
                                                     const TopicIdPartition& id);
 
+/// Any record that a member holds can become a dead letter, even without a request. So a member
+/// gets records only if it could write that letter itself. Errors: TOPIC_AUTHORIZATION_FAILED.
+Outcome<> check_dead_letter_right(HandlerContext context, std::string_view group);
+
 struct ShareFetchCall {
   HandlerContext context;
   const protocol::ShareFetchRequest& request;

@@ -52,6 +52,12 @@ Outcome<> apply_acks(HandlerContext context, const share::Session& session,
                      const TopicIdPartition& id, PartitionAcks& acks, bool is_renewal) {
   TRY(readable_leader(context, id));
   TRY(share::check_form(acks.batches, is_renewal));
+  // The member may have lost its right since the fetch, or the group may have got the topic.
+  const auto rejects = [](const protocol::AcknowledgementBatch& batch) {
+    return std::ranges::count(batch.acknowledge_types, protocol::AcknowledgeType::reject) > 0;
+  };
+  if (std::ranges::any_of(acks.batches, rejects))
+    TRY(check_dead_letter_right(context, session.group));
   acks.target = context.broker.shares().find(session.group, id);
   if (!acks.target || !acks.target->lease().was_ever_renewed()) {
     const auto entry = session.partitions.find(id);

@@ -93,11 +93,6 @@ class Plan {
     if (is_voter(server.name))
       config.controller_listeners = "0.0.0.0:" + std::to_string(controller_port);
 
-    StorageFormat& format = server.format.emplace();
-    format.node_id = config.node_id;
-    format.cluster_id = config.cluster_id;
-    format.directory_id = sample_id(ids_, server.name);
-
     std::vector<raft::Voter> voters;
     for (const std::string& voter : voters_) {
       std::string& all = config.controller_quorum_bootstrap_servers;
@@ -106,7 +101,8 @@ class Plan {
       voters.push_back({.key = replica_key(server_id(voter), sample_id(ids_, voter)),
                         .endpoint = quorum_address(voter)});
     }
-    if (is_voter(server.name)) format.voters = raft::VoterSet(std::move(voters));
+    server.format = format_among(raft::VoterSet(std::move(voters)), config.node_id,
+                                 config.cluster_id, sample_id(ids_, server.name));
   }
 
   const Scenario& scenario_;

@@ -108,7 +108,7 @@ void ShareMonitor::decided(const share::Observation& seen) {
   std::vector<checkers::Finding> findings = led.locks.observe(step);
   if (findings.empty()) findings = check_authority(seen);
   report(rule_sets::share_locks, std::move(findings), seen.group, partition);
-  if (spec != nullptr)
+  if (spec != nullptr && checks_handovers_)
     report(rule_sets::share_handovers, check_handover(seen, step, led), seen.group, partition);
 }
 

@@ -28,8 +28,13 @@ client::ClientResult<> configure_share_group(Env& env, RunState& state, const Sh
 /// Call it before `partition` is added. A group that reads its topic by now must start it at 0.
 void note_added_partition(RunState& state, const TopicPartition& partition);
 /// Notes that the group had not skipped `offset`. This matters for one that starts at the end.
-void note_share_start(checkers::ShareGroupHistory& history, checkers::PartitionIndex partition,
+void note_share_start(RunState& state, const ShareGroup& spec, checkers::PartitionIndex partition,
                       std::int64_t offset);
+/// Enters the partitions that the group's topics have now into its history. A topic that was made
+/// again has new ones.
+void note_share_partitions(RunState& state, const ShareGroup& spec);
+/// Returns whether the coordinators' log may lose committed records, and with them delivery state.
+bool may_lose_share_state(const RunState& state);
 /// Records a fault of `node`, if that is a member of a share group.
 void note_share_member(RunState& state, const std::string& node,
                        checkers::ShareMemberEvent::Kind kind);

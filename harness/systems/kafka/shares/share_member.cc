@@ -167,7 +167,7 @@ class ShareMemberLoad {
                         .sent = state_.now()});
     for (const auto& [id, part] : exchange.parts) {
       checkers::SharePart& recorded = requests.back().parts.emplace_back();
-      recorded.partition = state_.history_partition(part.partition);
+      recorded.partition = state_.history_partition(part.partition, id.topic_id);
       for (const auto& [first, last, types] : part.acknowledgements) {
         for (std::int64_t i = 0; i <= std::min(last - first, acquired_offsets_max); ++i) {
           const AcknowledgeType type = types[types.size() == 1 ? 0 : static_cast<std::size_t>(i)];
@@ -208,7 +208,7 @@ class ShareMemberLoad {
     auto record = part.records.begin();
     for (const auto& [first, last, count] : part.acquired) {
       ledger_.delivered_at = state_.now();
-      note_share_start(history_of(state_, spec_), recorded.partition, first);
+      note_share_start(state_, spec_, recorded.partition, first);
       for (std::int64_t i = 0; i <= std::min(last - first, acquired_offsets_max); ++i) {
         recorded.delivered.push_back({first + i, count});
         if (record != part.records.end() && record->offset == first + i)

@@ -4,6 +4,7 @@
 
 #include "broker/coordinator/group_coordinator.h"
 #include "broker/share/manager.h"
+#include "harness/systems/kafka/shares/share_load.h"
 
 namespace faultline::harness {
 namespace {
@@ -63,7 +64,8 @@ checkers::StoreStep store_step_of(const coordinator::Step& step) {
 
 }  // namespace
 
-ShareMonitor::ShareMonitor(RunState& state, Broker& broker) : state_(state), broker_(broker) {
+ShareMonitor::ShareMonitor(RunState& state, Broker& broker)
+    : state_(state), broker_(broker), checks_handovers_(!may_lose_share_state(state)) {
   if (!state.share_handovers) state.share_handovers = std::make_shared<ShareHandovers>();
   handovers_ = state.share_handovers;
   handovers_->monitors.push_back(this);
@@ -113,6 +115,7 @@ void ShareMonitor::group_stepped(coordinator::Shard& shard, const coordinator::S
   const bool has_spec = spec_of_group(id) != nullptr;
   if (has_spec && seen.kind == checkers::StoreStep::Kind::write) {
     for (const auto& [partition, write] : seen.requested) {
+      if (!checks_handovers_) break;
       report(rule_sets::share_handovers,
              handovers_->watches[{id, partition, write.state_epoch}].written(write.records), id,
              seen.subject_of(partition));
@@ -132,7 +135,7 @@ void ShareMonitor::group_stepped(coordinator::Shard& shard, const coordinator::S
 void ShareMonitor::note_appended(coordinator::Shard& shard, const std::string& group,
                                  const checkers::StoredShares& before,
                                  const checkers::StoredShares& after) {
-  if (spec_of_group(group) == nullptr) return;
+  if (spec_of_group(group) == nullptr || !checks_handovers_) return;
   for (const auto& [partition, state] : after) {
     if (const auto old = before.find(partition); old != before.end() && old->second == state)
       continue;

@@ -78,6 +78,7 @@ class ShareMonitor {
 
   RunState& state_;
   Broker& broker_;
+  const bool checks_handovers_;  // Their rules need a coordinator that keeps what it has committed.
   std::shared_ptr<ShareHandovers> handovers_;
   std::map<std::pair<std::string, TopicIdPartition>, Led> led_;
   std::map<std::int32_t, std::map<std::string, Coordinated>> coordinated_;  // By shard and group.

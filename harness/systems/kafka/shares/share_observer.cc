@@ -37,8 +37,8 @@ void watch_leaders_at(Env& env, RunState& state, const std::string& broker) {
     if (!response) continue;
     for (const auto& topic : response->topics) {
       for (const auto& said : topic.partitions) {
-        const auto partition =
-            state.history_partition({topic.name.value_or(""), said.partition_index});
+        const auto partition = state.history_partition(
+            {topic.name.value_or(""), said.partition_index}, topic.topic_id);
         state.recorder.shares().add_view(
             {partition, id, said.leader_id, said.leader_epoch, sent, state.now()});
       }
@@ -81,6 +81,7 @@ class ShareGroupOperator {
       rewind_at = next_rewind();
     }
 
+    note_share_partitions(state_, spec_);
     ledger_.delivered_at = state_.now();
     const Duration timeout = drain_timeout(state_.scenario, spec_);
     while (!record_progress() && state_.now() < after(ledger_.delivered_at, timeout))
@@ -131,7 +132,7 @@ class ShareGroupOperator {
       const checkers::PartitionIndex id = state_.history_partition(partition);
       history.progress.push_back({id, said.start_offset, said.lag, sent, state_.now()});
       if (said.start_offset < 0) continue;
-      note_share_start(history, id, said.start_offset);
+      note_share_start(state_, spec_, id, said.start_offset);
       starts_[partition] = said.start_offset;
       if (said.lag == 0) ++finished;
     }

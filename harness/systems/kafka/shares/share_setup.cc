@@ -2,6 +2,8 @@
 #include <algorithm>
 
 #include "broker/client/admin/admin_quotas.h"
+#include "broker/metadata/topic_name.h"
+#include "harness/systems/kafka/linearizability.h"
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
@@ -39,7 +41,23 @@ std::vector<client::ConfigChange> share_settings(const Scenario& scenario, const
   return changes;
 }
 
+/// Returns the group's subscription of the partition, and adds it if the partition is new.
+checkers::ShareSubscription& subscription_of(RunState& state, const ShareGroup& spec,
+                                             checkers::PartitionIndex partition) {
+  std::vector<checkers::ShareSubscription>& all = history_of(state, spec).partitions;
+  const auto found = std::ranges::find(all, partition, &checkers::ShareSubscription::partition);
+  if (found != all.end()) return *found;
+  const std::string& topic = state.recorder.history().topic_partitions.at(partition).topic;
+  return all.emplace_back(checkers::ShareSubscription{
+      partition, spec.reset == StartAt::latest ? unknown_share_start : 0,
+      may_lose_committed(state, topic) || may_lose_share_state(state)});
+}
+
 }  // namespace
+
+bool may_lose_share_state(const RunState& state) {
+  return may_lose_committed(state, std::string(metadata::offsets_topic));
+}
 
 void add_share_groups(RunState& state) {
   const bool is_external = !state.served_logs;
@@ -56,9 +74,7 @@ void add_share_groups(RunState& state) {
     group.promises_dead_letters =
         spec.dead_letters && !is_external && !is_like_kafka(state.scenario);
     group.request_linger = share_fetch_wait + (is_external ? 5s : 1s);
-    const std::int64_t from = spec.reset == StartAt::latest ? unknown_share_start : 0;
-    for (const TopicPartition& partition : state.partitions_of(spec.topics))
-      group.partitions.push_back({state.history_partition(partition), from});
+    note_share_partitions(state, spec);
   }
 }
 
@@ -95,20 +111,28 @@ client::ClientResult<> configure_share_group(Env& env, RunState& state, const Sh
   return {};
 }
 
-void note_share_start(checkers::ShareGroupHistory& history, checkers::PartitionIndex partition,
+void note_share_start(RunState& state, const ShareGroup& spec, checkers::PartitionIndex partition,
                       std::int64_t offset) {
-  for (checkers::ShareSubscription& subscribed : history.partitions) {
-    if (subscribed.partition == partition) subscribed.from = std::min(subscribed.from, offset);
-  }
+  std::int64_t& from = subscription_of(state, spec, partition).from;
+  // A group that has lost its state starts at the end again, and so may skip any record. So does
+  // one that has no member when its topic is made again.
+  if (!may_lose_share_state(state) && !any_admin_does(state.scenario, AdminAction::recreate_topic))
+    from = std::min(from, offset);
+}
+
+void note_share_partitions(RunState& state, const ShareGroup& spec) {
+  for (const TopicPartition& partition : state.partitions_of(spec.topics))
+    subscription_of(state, spec, state.history_partition(partition));
 }
 
 void note_added_partition(RunState& state, const TopicPartition& partition) {
   const checkers::PartitionIndex first = state.history_partition({partition.topic, 0});
-  for (checkers::ShareGroupHistory& group : state.recorder.shares().groups) {
-    for (const checkers::ShareSubscription& subscribed : group.partitions) {
-      if (subscribed.partition == first && subscribed.from != unknown_share_start)
-        note_share_start(group, state.history_partition(partition), 0);
-    }
+  for (const ShareGroup& spec : state.spec.share_groups) {
+    const auto has_started = [&](const checkers::ShareSubscription& subscribed) {
+      return subscribed.partition == first && subscribed.from != unknown_share_start;
+    };
+    if (std::ranges::any_of(history_of(state, spec).partitions, has_started))
+      note_share_start(state, spec, state.history_partition(partition), 0);
   }
 }
 

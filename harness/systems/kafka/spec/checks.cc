@@ -325,7 +325,7 @@ class SpecChecker {
       return;
     }
 
-    if (!groups_of(scenario_).empty()) {
+    if (groups_of(scenario_).size() > spec_.share_groups.size()) {
       problems_.add("admin",
                     "'recreate_topic' does not work with groups and pipelines: a commit does not "
                     "say whether it means the old or the new topic");

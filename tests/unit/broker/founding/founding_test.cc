@@ -89,17 +89,40 @@ TEST_CASE("an empty container joins a leader, unless the cluster has another id"
   CHECK(decide(three, own, {{2, running}}).kind == Decision::Kind::refuse);
 }
 
-TEST_CASE("the first broker of a ZooKeeper votes, and then the first three") {
+TEST_CASE("the first broker of a ZooKeeper votes, and then the first three that are not replaced") {
   Roster roster{"shop", {}};
-  for (const char* host : {"a", "b", "a", "c", "d"}) {
-    roster.put({roster.generated_id({host, 2}, {1001, 1002, 1003}), {host, 1}, {host, 2}});
+  const auto add = [&](std::uint64_t volume) {
+    const std::int32_t id = roster.generated_id(Uuid::of(1, volume), {});
+    roster.put({id, {"a", 1}, {"a", 2}});
+    roster.volumes[id] = {Uuid::of(1, volume), 1};
+    return id;
+  };
+  for (const std::uint64_t volume : {1U, 2U, 1U, 3U}) {
+    add(volume);
     CHECK(roster.voters().size() == (roster.brokers.size() < 3 ? 1 : 3));
   }
-  CHECK(roster.voters().rbegin()->first == 1003);
-  CHECK(roster.brokers.size() == 4);
-  CHECK(roster.generated_id({"e", 2}, {1001, 1003}) == 1002);
-  CHECK((*decode_roster(encode_roster(roster)) == roster));
+
+  // No id is given away, although no broker runs and the address is the same.
+  roster.volumes[1002].is_replaced = true;
+  CHECK(add(4) == 1004);
+  CHECK(!roster.voters().contains(1002));
+  const Result<SavedRoster> saved =
+      decode_saved_roster(encode_saved_roster({Uuid::of(1, 4), roster}));
+  CHECK((saved->roster == roster));
+
+  CHECK(add(2) == 1002);
+  CHECK(!roster.voters().contains(1002));
   CHECK(decode_roster("0 shop\n1 a:1\n").has_error());
+}
+
+TEST_CASE("a generation that ZooKeeper has lost comes back from any broker that knows it") {
+  const Uuid volume = Uuid::of(1, 1);
+  Roster restored{"shop", {}, 0, {{1, {volume, 3}}}};
+  CHECK(!restored.is_older_copy(1, {volume, 3}));
+  restored.merge({"shop", {{2, {"b", 1}, {"b", 2}}}, 0, {{1, {volume, 7}}}});
+  CHECK(restored.find(2) != nullptr);
+  CHECK(restored.is_older_copy(1, {volume, 3}));
+  CHECK(!restored.is_older_copy(1, {Uuid::of(1, 2), 0}));
 }
 
 }  // namespace

@@ -2,7 +2,7 @@
 // each offset or member. harness/systems/kafka/scripts/share-groups.script has the error codes.
 #include <set>
 
-#include "broker/coordinator/group/share_ranges.h"
+#include "broker/coordinator/group/share/share_ranges.h"
 #include "rig.h"
 
 namespace faultline::group {
@@ -190,6 +190,15 @@ TEST_CASE_METHOD(ShareRig, "share state: it outlives the members, but not its to
   CHECK(group().states().entries().size() == 5);
   pass(2 * 24h);
   CHECK(group().states().entries().empty());
+}
+
+TEST_CASE_METHOD(ShareRig, "share state: a topic that is made again under a member starts at 0") {
+  const int epoch = member("a").member_epoch;
+  delete_topic("t");
+  add_partitions("t", 1);
+  pass(2s);
+  member("a", epoch);
+  CHECK(read(0).start_offset == 0);
 }
 
 TEST_CASE_METHOD(ShareRig, "share group: the interval and the limits hold") {

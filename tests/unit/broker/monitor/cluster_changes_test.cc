@@ -105,7 +105,7 @@ TEST_CASE("cluster changes: an election is unclean if its winner may lack record
   metadata::PartitionRecord elected = cluster.partition(0, winner, {winner});
   elected.recovering = winner == 3;
   CHECK(cluster.commit({elected}).at({ChangeKind::partition_online, winner}) == 1);
-  CHECK(cluster.last.unclean_elections == (winner == 3 ? 1 : 0));
+  CHECK(cluster.last.unclean_elections.size() == (winner == 3 ? 1 : 0));
 }
 
 TEST_CASE("cluster changes: a replica removed by a reassignment is not reported as lagging") {

@@ -62,6 +62,18 @@ struct ShareMember : RawClient {
   protocol::ShareFetchResponse response;
 };
 
+std::vector<std::string> letter_values(ShareMember& member) {
+  std::vector<std::string> values;
+  protocol::BatchIterator batches(
+      only(member.call(fetch_request("dlq.t", 0, 0), fetch_by_name)).records.joined());
+  while (const std::optional<protocol::BatchView> batch = batches.next().value()) {
+    const std::vector<protocol::Record> records = read_records(*batch).value();
+    for (const protocol::Record& record : records)
+      values.emplace_back(as_text(record.value.value_or(Slice()).bytes()));
+  }
+  return values;
+}
+
 /// The topic "t" has one batch of four records, and the group starts at offset 0.
 struct ShareLeaderWorld : ClusterWorld {
   explicit ShareLeaderWorld(std::int32_t size = 1, std::int64_t bytes_max = 64 << 20)
@@ -155,6 +167,15 @@ TEST_CASE_METHOD(ShareLeaderWorld,
   });
 }
 
+TEST_CASE_METHOD(ShareLeaderWorld, "share: deleted records are no lag, also without a member") {
+  as_client([](Env& env) {
+    RawClient client(env, address(1));
+    delete_records(client, "t", 3);
+    const auto described = client.call(protocol::DescribeShareGroupOffsetsRequest{{{"g"}}}, 1);
+    CHECK(described.groups.at(0).topics.at(0).partitions.at(0).lag == 1);
+  });
+}
+
 TEST_CASE_METHOD(ShareLeaderWorld, "share: dead letters wait for their topic, also over a crash") {
   as_client([](Env& env) {
     ShareMember member(env, "m");
@@ -172,14 +193,37 @@ TEST_CASE_METHOD(ShareLeaderWorld, "share: dead letters wait for their topic, al
     ShareMember member(env, "m");
     set_config(member, "dlq.t", "errors.deadletterqueue.group.enable", "true");
     member.expect("", 2000);
-    protocol::BatchIterator batches(
-        only(member.call(fetch_request("dlq.t", 0, 0), fetch_by_name)).records.joined());
-    const auto next = [&] { return read_records(batches.next().value().value()).value().at(0); };
-    CHECK(as_text(next().value.value().bytes()) == "c");
-    const protocol::Record too_large = next();
-    CHECK(!too_large.value);
-    CHECK(as_text(too_large.headers.at(2).value.value().bytes()) == "3");
+    CHECK(letter_values(member) == std::vector<std::string>{"c"});
+    pass(env, 3s);
   });
+  CHECK(broker(1).shares().stopped_queues().size() == 1);
+
+  as_client([](Env& env) {
+    ShareMember member(env, "m");
+    set_config(member, "dlq.t", "max.message.bytes", "4000");
+    pass(env, 6s);
+    CHECK(letter_values(member) == std::vector<std::string>{"c", std::string(3000, 'd')});
+  });
+  CHECK(broker(1).shares().stopped_queues().empty());
+}
+
+TEST_CASE_METHOD(ShareLeaderWorld, "share: dead letters count against their member's quota") {
+  as_client([](Env& env) {
+    ShareMember member(env, "m");
+    member.set("errors.deadletterqueue.topic.name", "dlq.t");
+    create_topic(member, "dlq.t", 1, {{"errors.deadletterqueue.group.enable", "true"}});
+    produce(member, "t", 0, batch_of(std::vector<std::string>(96)));
+    const protocol::QuotaEntityPart client{"client-id", "raw"};
+    member.call(protocol::AlterClientQuotasRequest{{{{client}, {{"producer_byte_rate", 200}}}}}, 1);
+    member.expect("0-3x1 4-99x1");
+    member.ack(0, 99, AcknowledgeType::reject);
+    pass(env, 10s);
+  });
+  // A letter has about 200 bytes, and the first batch may have 16 KiB.
+  CHECK(broker(1).shares().commons().dead_letters < 95);
+  CHECK(broker(1).shares().stopped_queues().empty());
+  world.run_for(120s);
+  CHECK(broker(1).shares().commons().dead_letters == 100);
 }
 
 TEST_CASE_METHOD(ShareLeaderWorld,

@@ -1,4 +1,4 @@
-#include "broker/coordinator/group/share_group.h"
+#include "broker/coordinator/group/share/share_group.h"
 
 #include <algorithm>
 #include <utility>
@@ -151,7 +151,7 @@ Outcome<ShareMember*> ShareGroup::enrol(GroupContext& context,
     if (topic != nullptr && states_.find({topic->id, 0}) == nullptr)
       new_topics.push_back(topic->id);
   }
-  TRY(states_.initialise(context, new_topics));
+  TRY(states_.initialise(context, new_topics, /*are_subscribed=*/false));
 
   ShareMember& member = put(context, request.member_id, value);
   context.write(RecordType::share_member, request.member_id, value);

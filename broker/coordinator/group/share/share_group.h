@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "broker/coordinator/group/ownership.h"
-#include "broker/coordinator/group/share_states.h"
+#include "broker/coordinator/group/share/share_states.h"
 #include "broker/coordinator/group/subscriptions.h"
 #include "broker/protocol/messages/share_group.h"
 

@@ -3,7 +3,8 @@
 //
 // A partition's leader reads the state once, and then writes its changes. Two epochs fence it. The
 // leader epoch refuses a leader that has been replaced. The state epoch refuses a leader whose copy
-// is from before a reset or a deletion. Decision: docs/internals/decisions/0058-share-groups.md.
+// is from before a reset, a deletion or a cut (share_position.h).
+// Decision: docs/internals/decisions/0058-share-groups.md.
 #pragma once
 
 #include <map>
@@ -11,15 +12,12 @@
 
 #include "base/topic_partition.h"
 #include "broker/coordinator/group/group_context.h"
+#include "broker/coordinator/group/share/share_position.h"
 
 namespace faultline::group {
 
 /// The most ranges of one share-partition. Its record then has 640 KiB.
 inline constexpr std::size_t share_ranges_max = 32'768;
-
-/// Returns the start offset plus the finished records above it. The lag is the high watermark minus
-/// this number (KIP-1226).
-std::int64_t progress_offset(const ShareStateValue& state);
 
 /// Returns a response to Read- or WriteShareGroupState in which each partition has `error`.
 template <class Response, class Request>
@@ -43,18 +41,23 @@ class ShareStates {
   bool restore(const GroupContext& context, const Key& key, ShareStateValue value);
 
   /// Gives a state to each partition of `topics` that has none. Requires: the topics exist.
-  /// Errors: as reset().
-  Outcome<> initialise(GroupContext& context, const std::vector<Uuid>& topics);
+  /// `are_subscribed`: members have waited for these topics, so they are new. Errors: as reset().
+  Outcome<> initialise(GroupContext& context, const std::vector<Uuid>& topics, bool are_subscribed);
   /// Replaces the states of these partitions, in a new state epoch.
   /// Errors: GROUP_MAX_SIZE_REACHED, and nothing has changed.
   Outcome<> reset(GroupContext& context, const StartOffsets& starts);
 
-  /// Fences all earlier leaders. The result is valid until the next change.
-  /// Errors: UNKNOWN_TOPIC_OR_PARTITION, FENCED_LEADER_EPOCH.
-  Outcome<const ShareStateValue*> read(GroupContext& context, const TopicIdPartition& partition,
-                                       std::int32_t leader_epoch);
+  struct Loaded {
+    const ShareStateValue* state;  // It is valid until the next change.
+    std::int64_t cut_offset = -1;
+  };
+  /// Fences all earlier leaders, and cuts the state where `log` has other records. `log` is empty
+  /// for a leader with an older program.
+  /// Errors: UNKNOWN_TOPIC_OR_PARTITION, FENCED_LEADER_EPOCH, INVALID_REQUEST.
+  Outcome<Loaded> read(GroupContext& context, const TopicIdPartition& partition,
+                       std::int32_t leader_epoch, const LogEpochs& log);
   /// Joins `written` with the state (share_ranges.h). Writes no record if nothing changes.
-  /// Errors: as read(); FENCED_STATE_EPOCH, INVALID_REQUEST, GROUP_MAX_SIZE_REACHED.
+  /// Errors: as read(); FENCED_STATE_EPOCH, GROUP_MAX_SIZE_REACHED.
   Outcome<> write(GroupContext& context, const Uuid& topic, const Write& written);
 
   /// Returns whether the topic had any state.

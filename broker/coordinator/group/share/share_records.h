@@ -54,6 +54,11 @@ struct ShareStateValue {
   std::int64_t written_ms = 0;
   /// Ascending, disjoint, and not below the start offset. Every other offset is available.
   std::vector<protocol::ShareStateBatch> ranges = {};
+  /// The leader epochs of the log that the state is about (share_position.h). It is empty until a
+  /// leader has sent them.
+  std::vector<protocol::ShareLogEpoch> log_epochs = {};
+  /// Without `log_epochs`: no record that the state is about has a higher epoch. -1 if unknown.
+  std::int32_t record_epoch_max = -1;
 
   bool operator==(const ShareStateValue&) const = default;
 
@@ -63,7 +68,8 @@ struct ShareStateValue {
     return codec::field_list(
         field("state_epoch", &Self::state_epoch), field("leader_epoch", &Self::leader_epoch),
         field("start_offset", &Self::start_offset), field("written_ms", &Self::written_ms),
-        field("ranges", &Self::ranges));
+        field("ranges", &Self::ranges), field("log_epochs", &Self::log_epochs, codec::tagged(0, 0)),
+        field("record_epoch_max", &Self::record_epoch_max, codec::tagged(1, 0)));
   }
 };
 

@@ -4,7 +4,7 @@
 
 #include "broker/config/effective_config.h"
 #include "broker/config/group_config.h"
-#include "broker/coordinator/group/share_group.h"
+#include "broker/coordinator/group/share/share_group.h"
 
 namespace faultline::group {
 namespace {
@@ -52,7 +52,7 @@ Outcome<> ShareGroup::update_target(GroupContext& context) {
 
   NumberedTopics topics = TRY(subscriptions_.number(image));
   topics_as_of_ = image.topics_as_of();
-  if (!states_.initialise(context, topics.ids)) {
+  if (!states_.initialise(context, topics.ids, /*are_subscribed=*/true)) {
     // The group goes on with the partitions that it has, and tries again after the interval.
     rests_until_ = context.step.now +
                    share_assignment_rest(context, topics.partition_count + topics.names_seen);

@@ -1,4 +1,4 @@
-#include "broker/coordinator/group/share_states.h"
+#include "broker/coordinator/group/share/share_states.h"
 
 #include <algorithm>
 #include <utility>
@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "broker/catalog/bugs.h"
 #include "broker/catalog/probes.h"
-#include "broker/coordinator/group/share_ranges.h"
+#include "broker/coordinator/group/share/share_ranges.h"
 
 namespace faultline::group {
 namespace {
@@ -14,7 +14,7 @@ namespace {
 /// Each state pays for some ranges in advance, so that a group goes on when the budget is used up.
 std::size_t share_state_bytes(const GroupContext& context, std::size_t range_count) {
   constexpr std::size_t prepaid_ranges = 16;
-  return 192 + context.group_id.size() +
+  return 192 + context.group_id.size() + sizeof(protocol::ShareLogEpoch) * stored_epochs_max +
          sizeof(protocol::ShareStateBatch) * std::max(range_count, prepaid_ranges);
 }
 
@@ -23,17 +23,28 @@ Key share_state_key(const std::string& group_id, const TopicIdPartition& partiti
           partition.partition};
 }
 
+/// Unlike a counter, the log's offset does not begin again when the group is deleted.
+std::int32_t new_state_epoch(const GroupContext& context) {
+  return static_cast<std::int32_t>(context.step.base_offset % INT32_MAX + 1);
+}
+
+/// Notes a leader whose log epochs are unknown. Its log has no records of a higher epoch.
+void set_leader_without_epochs(ShareStateValue& state, std::int32_t leader_epoch) {
+  if (leader_epoch <= state.leader_epoch) return;
+  state.leader_epoch = state.record_epoch_max = leader_epoch;
+  state.log_epochs.clear();
+}
+
 bool is_valid_state(const ShareStateValue& value) {
+  const LogEpochs& epochs = value.log_epochs;
+  if (epochs.size() > stored_epochs_max) return false;
+  if (!epochs.empty() && !are_well_formed(epochs, value.leader_epoch)) return false;
   if (value.ranges.empty()) return value.start_offset >= no_start_offset;
   return value.start_offset >= 0 && value.start_offset <= value.ranges.front().first_offset &&
          are_well_formed(value.ranges);
 }
 
 }  // namespace
-
-std::int64_t progress_offset(const ShareStateValue& state) {
-  return state.start_offset + finished_count(state.ranges);
-}
 
 bool ShareStates::restore(const GroupContext& context, const Key& key, ShareStateValue value) {
   const Result<Uuid> topic = parse_uuid(key.name);
@@ -54,11 +65,12 @@ bool ShareStates::has_topic(const Uuid& topic) const {
 }
 
 // A partition that is added to a known topic starts at 0, because producers may write to it before
-// a member fetches from it.
-Outcome<> ShareStates::initialise(GroupContext& context, const std::vector<Uuid>& topics) {
+// a member fetches from it. So does a topic that is made, or made again, under a subscription.
+Outcome<> ShareStates::initialise(GroupContext& context, const std::vector<Uuid>& topics,
+                                  bool are_subscribed) {
   StartOffsets starts;
   for (const Uuid& topic : topics) {
-    bool is_known = has_topic(topic);
+    bool is_known = are_subscribed || has_topic(topic);
     // Known bug: share.auto.offset.reset applies to an added partition, which skips its records.
     if (bug(bugs::kafka_20742)) is_known = false;
     for (const metadata::PartitionRecord& one : context.step.image.topic(topic)->partitions) {
@@ -77,11 +89,15 @@ Outcome<> ShareStates::reset(GroupContext& context, const StartOffsets& starts) 
                           "the keys of the share-partitions"));
   TRY(context.grow(0, added * share_state_bytes(context, 0)));
 
-  // Unlike a counter, the log's offset does not begin again when the group is deleted.
-  const auto state_epoch = static_cast<std::int32_t>(context.step.base_offset % INT32_MAX + 1);
   for (const auto& [partition, start] : starts) {
     const ShareStateValue* before = find(partition);
-    store(context, partition, {state_epoch, before == nullptr ? 0 : before->leader_epoch, start});
+    ShareStateValue next{new_state_epoch(context), before == nullptr ? 0 : before->leader_epoch,
+                         start};
+    // The offset means the log of today, which may be lost before a leader loads the state.
+    const metadata::PartitionRecord* known =
+        context.step.image.partition(partition.topic_id, partition.partition);
+    next.record_epoch_max = std::max(next.leader_epoch, known == nullptr ? 0 : known->leader_epoch);
+    store(context, partition, std::move(next));
   }
   return {};
 }
@@ -100,16 +116,36 @@ Outcome<const ShareStateValue*> ShareStates::check_leader(const GroupContext& co
   return ApiError(ErrorCode::fenced_leader_epoch);
 }
 
-Outcome<const ShareStateValue*> ShareStates::read(GroupContext& context,
-                                                  const TopicIdPartition& partition,
-                                                  std::int32_t leader_epoch) {
-  const ShareStateValue* stored = TRY(check_leader(context, partition, leader_epoch));
-  if (leader_epoch > stored->leader_epoch) {
-    ShareStateValue next = *stored;
+Outcome<ShareStates::Loaded> ShareStates::read(GroupContext& context,
+                                               const TopicIdPartition& partition,
+                                               std::int32_t leader_epoch, const LogEpochs& log) {
+  Loaded loaded{TRY(check_leader(context, partition, leader_epoch))};
+  if (!log.empty() && !are_well_formed(log, leader_epoch))
+    return ApiError(ErrorCode::invalid_request);
+  // A log only grows during one leader epoch, so a second read has nothing to compare.
+  const bool has_compared = log.empty() || !loaded.state->log_epochs.empty();
+  if (leader_epoch == loaded.state->leader_epoch && has_compared) return loaded;
+
+  ShareStateValue next = *loaded.state;
+  if (log.empty()) {
+    set_leader_without_epochs(next, leader_epoch);
+  } else {
+    const SharePosition position = position_of(next);
+    const std::int64_t end = valid_end(position, log);
+    // Known bug: the state keeps its offsets, and so skips the new records that have got them.
+    if (end < position.end_offset && !bug(bugs::queue_ignores_truncation)) {
+      cut_at(next, end);
+      next.state_epoch = new_state_epoch(context);
+      loaded.cut_offset = end;
+    }
     next.leader_epoch = leader_epoch;
-    store(context, partition, std::move(next));
+    next.log_epochs = epochs_to_store(log, next.start_offset);
+    next.record_epoch_max = -1;
   }
-  return stored;
+
+  // A cut only frees memory, and the epochs are paid in advance.
+  store(context, partition, std::move(next));
+  return loaded;
 }
 
 Outcome<> ShareStates::write(GroupContext& context, const Uuid& topic, const Write& written) {
@@ -119,8 +155,14 @@ Outcome<> ShareStates::write(GroupContext& context, const Uuid& topic, const Wri
   if (!are_well_formed(written.state_batches)) return ApiError(ErrorCode::invalid_request);
 
   const std::int64_t start = std::max(stored.start_offset, written.start_offset);
-  ShareStateValue next{stored.state_epoch, written.leader_epoch, start, stored.written_ms,
-                       joined_ranges(stored.ranges, written.state_batches, start)};
+  ShareStateValue next{stored.state_epoch,
+                       stored.leader_epoch,
+                       start,
+                       stored.written_ms,
+                       joined_ranges(stored.ranges, written.state_batches, start),
+                       stored.log_epochs,
+                       stored.record_epoch_max};
+  set_leader_without_epochs(next, written.leader_epoch);
   if (next == stored) return {};
   if (start == no_start_offset && !next.ranges.empty()) return ApiError(ErrorCode::invalid_request);
   if (next.ranges.size() > share_ranges_max) return ApiError(ErrorCode::group_max_size_reached);

@@ -1,4 +1,4 @@
-#include "broker/coordinator/group/share_ranges.h"
+#include "broker/coordinator/group/share/share_ranges.h"
 
 #include <algorithm>
 

@@ -1,0 +1,1 @@
+faultline_component(registry COLD DEPS server founding zookeeper_client PRIVATE_LIBS fmt::fmt)
