@@ -42,7 +42,7 @@ IMAGE_TEST_PACKAGES=("${DEBIAN_PACKAGES[@]}" aardvark-dns debootstrap iproute2 i
   podman runc systemd-container)
 NIGHTLY_PACKAGES+=("${IMAGE_TEST_PACKAGES[@]}")
 RELEASE_PACKAGES=(default-jdk-headless dpkg-dev make maven nasm python3)
-RELEASE_TEST_PACKAGES=(bubblewrap debootstrap procps python3-venv python3-yaml
+RELEASE_TEST_PACKAGES=(bubblewrap debootstrap llvm-19 procps python3-venv python3-yaml
   python3-confluent-kafka systemd-container)
 
 is_debian_12() { [[ $SYSTEM == debian-12 ]]; }
