@@ -69,7 +69,7 @@ Result<> BrokerRegistry::enter() {
 Result<> BrokerRegistry::keep() {
   for (;;) {
     TRY(sleep_until(after(env_.clock.now(), registry_retry_pause)));
-    const Result<> woken =
+    Result<> woken =
         is_wanted_.wait(after(env_.clock.now(), registry_read_interval - registry_retry_pause));
     if (!woken && woken.error() != Errc::timed_out) return woken;
     TRY(register_until_done());
@@ -200,7 +200,7 @@ Result<> BrokerRegistry::check_volume(const Roster& roster, std::int32_t id) {
 Result<Roster> BrokerRegistry::choose_roster(Roster listed) {
   const bool is_running = !roster_.brokers.empty();
   const bool has_saved = identity_ && saved_.cluster_id == identity_->cluster_id;
-  const Roster known = is_running ? roster_ : has_saved ? saved_ : Roster();
+  const Roster& known = has_saved && !is_running ? saved_ : roster_;
   // A broker gives an emptied ZooKeeper the whole roster back, so that the voters stay. If an empty
   // broker has begun a cluster there meanwhile, that cluster yields to one that still runs.
   const bool is_younger =

@@ -110,8 +110,10 @@ class LossyLog {
     ShareTotals& totals = check_.totals;
     ++totals.records;
     const Life life = life_of(record.offset, record.value, *writer);
-    if (life.is_accepted || life.is_rejected || life.is_in_doubt) {
-      ++(life.is_accepted ? totals.accepted : life.is_rejected ? totals.rejected : totals.in_doubt);
+    if (life.is_accepted) {
+      ++totals.accepted;
+    } else if (life.is_rejected || life.is_in_doubt) {
+      ++(life.is_rejected ? totals.rejected : totals.in_doubt);
     } else if (life.most_attempts >= group_.delivery_limit) {
       ++totals.exhausted;
       check_.report(anomaly::share_exhausted, "", record.offset, *group_.drained_at,

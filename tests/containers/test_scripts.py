@@ -197,11 +197,12 @@ def test_three_brokers_share_the_settings_and_each_has_its_port(container):
 @pytest.mark.needs("supervisor")
 @pytest.mark.parametrize(("directory", "warns"), [("volume/data", False), ("elsewhere", True)])
 def test_a_start_warns_if_its_data_are_beside_the_volume(container, tmp_path, directory, warns):
-    # The start goes no further, because the broker cannot listen without a network.
+    # The start goes no further, because the directory is Apache Kafka's.
+    (tmp_path / directory).mkdir(parents=True)
+    (tmp_path / directory / "meta.properties").write_text("version=1\nnode.id=1\ncluster.id=a\n")
     line = (
-        f"mkdir {tmp_path}/volume; mount --bind {tmp_path}/volume {tmp_path}/volume; "
-        f"KAFKA_LOG_DIRS={tmp_path}/{directory} KAFKA_LISTENERS=PLAINTEXT://192.0.2.1:9092 "
-        f"kafka-server-start {container.file}"
+        f"mkdir -p {tmp_path}/volume; mount --bind {tmp_path}/volume {tmp_path}/volume; "
+        f"KAFKA_LOG_DIRS={tmp_path}/{directory} timeout 60 kafka-server-start {container.file}"
     )
     unshare = "unshare --map-root-user --mount --net"
     output = container.shell(f"{unshare} bash -ec '{line}'", status=ANY_STATUS)

@@ -240,7 +240,11 @@ Result<> Operator::pause(Duration time) { return sleep_until(after(env_->clock.n
 /// Runs the command until it succeeds. The time limit counts from the end of the step's mistake.
 Result<> Operator::repeat(const std::string& what, const std::function<Result<>()>& command) {
   const Time began = run_.world.now();
-  const Time deadline = after(std::max(began, mistake_ends_), run_.scenario.liveness_bound);
+  // A throttled broker copies faster than the clients write, but it copies all that they wrote.
+  const bool is_throttled = operations_spec_of(run_.scenario).cluster.slow_copies.low != 0;
+  const Duration copying = is_throttled ? began - Time() : Duration();
+  const Time deadline =
+      after(std::max(began, mistake_ends_), run_.scenario.liveness_bound + copying);
   for (;;) {
     const Result<> done = command();
     if (done) return {};

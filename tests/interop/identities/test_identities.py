@@ -253,7 +253,8 @@ class Brokers(Identities, unittest.TestCase):
         wildcard = self.live.quorum_address(3).replace("127.0.0.1", "0.0.0.0")
         self.assertIn("names no machine", faultline(*add, wildcard).stderr)
         self.succeed(*add, self.live.quorum_address(3))
-        self.live.wait_until_healthy()
+        # The lost disk may have had a partition's only replica.
+        eventually("health", lambda: self.live.problems() <= {"recent_unclean_election"})
 
 
 class ZooKeeper(Identities, unittest.TestCase):
