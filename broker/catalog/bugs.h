@@ -246,13 +246,16 @@ inline constexpr Bug former_volumes_vote{
 inline constexpr Bug empty_zookeeper_is_new{
     "empty-zookeeper-is-new", "an empty broker founds a cluster at once if ZooKeeper is empty",
     "it gives running brokers the time to register again"};
+inline constexpr Bug voters_found_alone{
+    "voters-found-alone", "emptied voters found a cluster beside a broker that has the data",
+    "they ask every broker of the roster"};
 inline constexpr Bug ready_before_replicas{
     "ready-before-replicas", "a container is ready as soon as it is registered and votes",
     "it also waits until its replicas are in sync"};
 
 inline constexpr std::array of_broker_operations{
-    &majority_founds,     &address_is_identity,    &older_copy_registers,
-    &former_volumes_vote, &empty_zookeeper_is_new, &ready_before_replicas,
-    &unknown_log_erased,  &taken_name_erased,      &inventory_not_read};
+    &majority_founds,        &address_is_identity, &older_copy_registers,  &former_volumes_vote,
+    &empty_zookeeper_is_new, &voters_found_alone,  &ready_before_replicas, &unknown_log_erased,
+    &taken_name_erased,      &inventory_not_read};
 
 }  // namespace faultline::bugs

@@ -95,6 +95,8 @@ Result<> run_container_node(Env& env, BrokerConfig config, ContainerHost host, E
   const founding::Roster& roster = registry.roster();
   host.known = {[&] { return roster.voters(); }, [&] { return roster.witnesses(); },
                 /*has_all_voters=*/true};
+  // Known bug: three emptied voters begin a second history beside a fourth broker.
+  if (bug(bugs::voters_found_alone)) host.known.witnesses = [] { return founding::Voters(); };
   host.awaited = [&](Broker& broker) { return awaited_of_roster(roster, broker); };
   watch.read_settings = [&, read = watch.read_settings]() -> Result<BrokerConfig> {
     if (!read) return registry.completed(config);

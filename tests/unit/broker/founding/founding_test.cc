@@ -110,8 +110,11 @@ TEST_CASE("the first broker of a ZooKeeper votes, and then the first three that 
       decode_saved_roster(encode_saved_roster({Uuid::of(1, 4), roster}));
   CHECK((saved->roster == roster));
 
+  CHECK(roster.witnesses().empty());
+
   CHECK(add(2) == 1002);
   CHECK(!roster.voters().contains(1002));
+  CHECK(roster.witnesses().contains(1002));
   CHECK(decode_roster("0 shop\n1 a:1\n").has_error());
 }
 
