@@ -128,6 +128,8 @@ struct Verdict {
 
   Outcome outcome = Outcome::valid;
   std::string reason;  // The reason why the check could not decide, if the outcome is `unknown`.
+  /// Whether the reason is only that too little has happened, and no flaw of the history.
+  bool has_tested_too_little = false;
   /// At most a few findings for each anomaly. Failures come first, and causes come before their
   /// consequences.
   std::vector<Finding> findings;

@@ -13,8 +13,11 @@
 namespace faultline::checkers {
 namespace {
 
-void add_doubt(Verdict& verdict, const std::string& reason) {
-  if (!reason.empty()) verdict.reason += (verdict.reason.empty() ? "" : "; ") + reason;
+void add_doubt(Verdict& verdict, const std::string& reason, bool is_too_little = false) {
+  if (reason.empty()) return;
+  verdict.has_tested_too_little =
+      is_too_little && (verdict.reason.empty() || verdict.has_tested_too_little);
+  verdict.reason += (verdict.reason.empty() ? "" : "; ") + reason;
 }
 
 void add_part(Verdict& whole, Verdict part) {
@@ -29,7 +32,8 @@ void add_part(Verdict& whole, Verdict part) {
     }
   }
   std::ranges::move(part.findings, std::back_inserter(whole.findings));
-  if (part.outcome == Verdict::Outcome::unknown) add_doubt(whole, part.reason);
+  if (part.outcome == Verdict::Outcome::unknown)
+    add_doubt(whole, part.reason, part.has_tested_too_little);
 
   whole.impact += part.impact;
   for (const auto sum :

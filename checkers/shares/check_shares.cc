@@ -59,16 +59,21 @@ std::vector<QueueLog> queue_logs(const LogHistory& history, const LogModel& mode
   return logs;
 }
 
-// Returns why the group's history cannot be called valid, or an empty string.
-std::string_view too_little(const ShareHistory& history, const ShareGroupHistory& group,
-                            const ShareTotals& before, const ShareTotals& after) {
+// Returns what the group has not done although a verdict needs it, or an empty string.
+std::string_view too_little(const ShareGroupHistory& group, const ShareTotals& before,
+                            const ShareTotals& after) {
   if (after.deliveries == before.deliveries) return "no record was delivered";
   if (after.acknowledgements == before.acknowledgements) return "no acknowledgement has succeeded";
-  if (!group.drained_at) return "the drain did not finish, so records may be lost";
   const bool has_checked_locks =
       !std::ranges::all_of(group.partitions, &ShareSubscription::may_lose_records);
   if (has_checked_locks && after.deliveries_of_known_leader == before.deliveries_of_known_leader)
     return "no delivery has a known leader epoch, so locks were not checked";
+  return {};
+}
+
+// Returns what the group's history leaves open although a verdict needs it, or an empty string.
+std::string_view left_open(const ShareHistory& history, const ShareGroupHistory& group) {
+  if (!group.drained_at) return "the drain did not finish, so records may be lost";
   if (group.lock_duration <= Duration{} || history.timer_percent <= 0)
     return "the duration of locks is unknown, so they were not checked";
 
@@ -149,9 +154,12 @@ Verdict check_shares(const LogHistory& history, const LogPromises& promises) {
     if (counts_expired)
       verdict.impact.by_groups += {verdict.shares.records - before.records + expired, expired};
 
-    const std::string_view doubt =
-        shares::too_little(history.shares, group, before, verdict.shares);
+    const std::string_view lack = shares::too_little(group, before, verdict.shares);
+    const std::string_view gap = shares::left_open(history.shares, group);
+    const std::string_view doubt = lack.empty() ? gap : lack;
     if (doubt.empty()) continue;
+    verdict.has_tested_too_little =
+        gap.empty() && (verdict.reason.empty() || verdict.has_tested_too_little);
     if (!verdict.reason.empty()) verdict.reason += "; ";
     verdict.reason += "in share group " + group.name + ", " + std::string(doubt);
     verdict.outcome = Verdict::Outcome::unknown;

@@ -58,6 +58,22 @@ void add_to_disk(sim::DiskOptions& disk, const FaultSpec& fault, std::uint64_t f
   }
 }
 
+/// Returns what the simulator records when a fault of this kind hits an operation of a disk.
+std::optional<sim::FaultKind> effect_on_operation(FaultKind kind) {
+  switch (kind) {
+    case FaultKind::sync_error: return sim::FaultKind::sync_error;
+    case FaultKind::write_error: return sim::FaultKind::write_error;
+    case FaultKind::read_error: return sim::FaultKind::read_error;
+    case FaultKind::metadata_error: return sim::FaultKind::metadata_error;
+    case FaultKind::latent_sector_error: return sim::FaultKind::latent_error;
+    case FaultKind::misdirected_write: return sim::FaultKind::misdirected_write;
+    case FaultKind::lost_write: return sim::FaultKind::lost_write;
+    case FaultKind::lying_flush: return sim::FaultKind::lying_sync;
+    case FaultKind::disk_full: return sim::FaultKind::no_space;
+    default: return std::nullopt;
+  }
+}
+
 void add_to_link(sim::LinkOptions& link, const FaultSpec& fault) {
   const Ratio share = fault.share.value_or(Ratio{1, 1});
   switch (fault.kind) {
@@ -197,6 +213,17 @@ std::optional<std::string> Nemesis::why_missed(const std::string& id) const {
   return "it was still waiting for '" + (fault->when.empty() ? fault->node : fault->when) + "'";
 }
 
+bool Nemesis::hit_no_operation(const std::string& id) const {
+  const auto fault = std::ranges::find(scenario_.faults, id, &FaultSpec::id);
+  const Active& active = active_.at(static_cast<std::size_t>(fault - scenario_.faults.begin()));
+  ENSURE(active.has_begun);
+  const std::optional<sim::FaultKind> effect = effect_on_operation(fault->kind);
+  return effect && std::ranges::none_of(world_.faults().events(), [&](const sim::FaultEvent& hit) {
+           return hit.kind == *effect && hit.start >= active.began_at &&
+                  hit.start <= active.ended_at && affected(active, world_.name_of(hit.node));
+         });
+}
+
 void Nemesis::inject_on(std::size_t index, const std::vector<std::string>& names) {
   if (ceased_) return;
   const FaultSpec& fault = scenario_.faults[index];
@@ -217,6 +244,7 @@ void Nemesis::inject_on(std::size_t index, const std::vector<std::string>& names
   if (active.nodes.empty()) return;
 
   active.has_begun = true;
+  active.began_at = world_.now();
   ++begun_[fault.kind];
   if (is_unlisted(fault.kind)) {
     const Duration lasts = fault.lasts ? fault.lasts->low : Duration{};
@@ -266,6 +294,7 @@ NodeNames Nemesis::nodes_called(const std::string& word) const {
 
 void Nemesis::end(std::size_t index) {
   if (std::erase(in_force_, index) == 0) return;
+  active_[index].ended_at = world_.now();
   const FaultSpec& fault = scenario_.faults[index];
   for (const sim::NetworkPartition partition : active_[index].partitions) world_.heal(partition);
   active_[index].partitions.clear();

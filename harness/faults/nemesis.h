@@ -55,6 +55,9 @@ class Nemesis {
 
   /// Returns why the fault with this id has not begun, or nothing if it has.
   std::optional<std::string> why_missed(const std::string& id) const;
+  /// Returns whether the fault acts only on operations of a disk, and has hit none on its nodes
+  /// while it lasted. A broker that does not sync never meets a sync_error. Requires: it has begun.
+  bool hit_no_operation(const std::string& id) const;
 
   /// The active period of a fault that the simulator does not record itself.
   struct Interval {
@@ -80,6 +83,8 @@ class Nemesis {
     std::optional<NodeNames> peers;  // It is set if `peer` is a role, or one node of a set.
     bool was_due = false;            // Whether its time and its probe have come.
     bool has_begun = false;
+    Time began_at{};
+    Time ended_at = no_deadline;
     std::vector<sim::NetworkPartition> partitions;
     std::optional<sim::Hold> hold;
     /// For disk_full: the bytes in use on each node when the fault began.

@@ -63,19 +63,6 @@ std::string target_of(const sim::World& world, const sim::FaultEvent& event) {
   return event.peer == sim::no_node ? node : node + " <> " + world.name_of(event.peer);
 }
 
-// These faults only make operations fail. A broker that does not sync never meets a sync_error.
-bool failed_nothing(const sim::World& world, FaultKind kind) {
-  constexpr std::pair<FaultKind, sim::FaultKind> effects[] = {
-      {FaultKind::sync_error, sim::FaultKind::sync_error},
-      {FaultKind::write_error, sim::FaultKind::write_error},
-      {FaultKind::read_error, sim::FaultKind::read_error},
-      {FaultKind::metadata_error, sim::FaultKind::metadata_error},
-      {FaultKind::disk_full, sim::FaultKind::no_space}};
-  return std::ranges::any_of(effects, [&](const auto& effect) {
-    return effect.first == kind && world.faults().count_of(effect.second) == 0;
-  });
-}
-
 }  // namespace
 
 RunResult run_scenario(const Scenario& scenario, std::uint64_t seed, const RunOptions& options) {
@@ -265,9 +252,11 @@ void Run::report_history() {
   const bool is_exempt =
       !result.guarantees.waived.empty() ||
       std::ranges::count(result.exemptions, history_of_clients, &Exemption::subject) > 0;
-  if (result.log.outcome == checkers::Verdict::Outcome::unknown && !is_explained &&
-      (!is_exempt || scenario.real))
-    give_no_verdict(result.log.reason);
+  if (result.log.outcome != checkers::Verdict::Outcome::unknown || is_explained ||
+      (is_exempt && !scenario.real))
+    return;
+  if (!result.log.has_tested_too_little) return give_no_verdict(result.log.reason);
+  report({.anomaly = std::string(checkers::anomaly::vacuous), .sentence = result.log.reason});
 }
 
 std::uint64_t Run::faults_begun() const {
@@ -387,8 +376,8 @@ void Run::measure_faults() {
   for (const auto& [id, words] : sampled_.stated_faults) {
     if (std::optional<std::string> why = nemesis_->why_missed(id))
       result.omissions.push_back({words + " was not injected", *std::move(why)});
-    else if (failed_nothing(world, std::ranges::find(scenario.faults, id, &FaultSpec::id)->kind))
-      result.omissions.push_back({words + " had no effect", "no operation of the disk failed"});
+    else if (nemesis_->hit_no_operation(id))
+      result.omissions.push_back({words + " had no effect", "it hit no operation of the disk"});
   }
   for (const auto& [kind, count] : nemesis_->begun())
     result.ordered.push_back({std::string(info_of(kind).name), count});

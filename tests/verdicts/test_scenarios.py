@@ -216,6 +216,15 @@ def test_a_peer_can_be_a_role(run):
             'like = "kafka-4"\nfault = [{ at = "1s", kind = "sync_error", for = "100ms" }]',
             "fault[0] (sync_error at 1s) had no effect",
         ),
+        (
+            'fault = [{ at = "500ms", kind = "write_error", for = "300ms" },'
+            ' { at = "100ms", kind = "write_error", for = "1ns" }]',
+            "fault[1] (write_error at 100ms) had no effect",
+        ),
+        (
+            'fault = [{ at = "1s", kind = "lost_write", for = "1ns" }]',
+            "fault[0] (lost_write at 1s) had no effect",
+        ),
         ('consumer = [{ name = "r", topics = ["u"] }]', "consumer r-0 read no record"),
         ('admin = [{ name = "a", actions = ["delete_topic"] }]', "completed no delete_topic"),
         (
@@ -543,17 +552,18 @@ def test_buggify_reloads_no_coordinator_after_the_faults_have_ended(run):
 
 
 def test_the_extents_are_spared_where_a_replica_that_commits_alone_can_fail_to_sync(run, tmp_path):
-    damage = '{ kind = "latent_sector_error", at = "0s", node = "all brokers", for = "2s" }'
+    damage = '{ kind = "latent_sector_error", at = "0s", node = "broker-0", for = "2s" }'
+    fails = '{{ at = "1500ms", kind = "sync_error", node = "{}" }}'.format
 
-    def hits_extents(*faults):
+    def hits_extents(node):
         text = 'disk.spare_last_copy = true\nchecks.tolerate = ["not-performed"]\n' + THREE
         text += 'checks.produce_p99 = "1ns"\n'  # Only a run that fails writes its events.
-        out = tmp_path / str(len(faults))
-        run(f"{text}fault = [{', '.join(faults)}]", "--out", out, status=3)
+        out = tmp_path / node
+        run(f"{text}fault = [{damage}, {fails(node)}]", "--out", out, status=3)
         return "bad sector in durable-extents" in next(out.glob("*/events.txt")).read_text()
 
-    assert hits_extents(damage)
-    assert not hits_extents(damage, '{ at = "1500ms", kind = "sync_error" }')
+    assert hits_extents("broker-1")
+    assert not hits_extents("broker-0")
 
 
 def test_a_repair_may_drop_an_unreadable_end_of_a_log():

@@ -47,13 +47,8 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
     }
     state_.damage.quorum.insert(host.node_id());
   } else if (path == extents_file) {
-    // Without the extents, the remains of a failed sync look like damage to synced records. A
-    // replica that has committed alone then rightly waits for an operator.
-    const bool needs_extents =
-        std::ranges::count(state_.scenario.faults, FaultKind::sync_error, &FaultSpec::kind) > 0 &&
-        std::ranges::any_of(state_.spec.topics,
-                            [&](const Topic& topic) { return !commits_on_two(topic.name); });
-    if (guards && (needs_extents || !keeps_other_copy(host, extents_file, true))) return false;
+    if (guards && (needs_extents(host) || !keeps_other_copy(host, extents_file, true)))
+      return false;
     state_.damage.extents.insert(host.node_id());
   } else if (guards && (path.starts_with(meta_file) || path.starts_with(meta_copy_file))) {
     // On a new disk, the copy may not be written yet.
@@ -99,6 +94,20 @@ bool DamageGuard::keeps_redundant_file(const BrokerHost& host, const TopicPartit
   const bool is_epoch_file = file.starts_with(epoch_file);
   if (!is_epoch_file && !SegmentName::parse(file)) return true;
   return keeps_other_copy(host, to_string(partition), is_epoch_file);
+}
+
+// Without the extents, the remains of a failed sync look like damage to synced records. A replica
+// that has committed alone then rightly waits for an operator. Replicas move, so any topic counts.
+bool DamageGuard::needs_extents(const BrokerHost& host) const {
+  const auto may_fail_its_syncs = [&](const FaultSpec& fault) {
+    const auto is_named = [&](const auto& other) {
+      return other.get() != &host && other->name() == fault.node;
+    };
+    return fault.kind == FaultKind::sync_error && std::ranges::none_of(hosts_, is_named);
+  };
+  return std::ranges::any_of(state_.scenario.faults, may_fail_its_syncs) &&
+         std::ranges::any_of(state_.spec.topics,
+                             [&](const Topic& topic) { return !commits_on_two(topic.name); });
 }
 
 // Returns whether the host certainly has intact persistent Raft state. A new disk has none until

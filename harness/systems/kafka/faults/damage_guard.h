@@ -38,6 +38,7 @@ class DamageGuard {
   bool keeps_redundant_file(const BrokerHost& host, const TopicPartition& partition,
                             std::string_view file);
   bool commits_on_two(const std::string& topic) const;
+  bool needs_extents(const BrokerHost& host) const;
   bool has_promises(const BrokerHost& host) const;
   bool quorum_survives(const BrokerHost& host) const;
   bool keeps_other_copy(const BrokerHost& host, std::string_view pair, bool first);

@@ -151,5 +151,20 @@ TEST_CASE("tampering: a share group's history is invalid after each harmful chan
   check_tampers(valid, harmless_for_queues(), fewer_if_quick(25));
 }
 
+TEST_CASE(
+    "tampering: a share group has tested too little only if its history leaves nothing open") {
+  Queue queue{valid_history(harness::kafka_system(), queue_scenario, 1)};
+  for (ShareRequest& request : queue.group().requests) {
+    for (checkers::SharePart& part : request.parts)
+      part.ack_outcome = checkers::Outcome::indefinite;
+  }
+  CHECK(check_history(queue.saved.history()).value().has_tested_too_little);
+
+  queue.group().drained_at.reset();
+  const checkers::Verdict undrained = check_history(queue.saved.history()).value();
+  CHECK(undrained.outcome == checkers::Verdict::Outcome::unknown);
+  CHECK(!undrained.has_tested_too_little);
+}
+
 }  // namespace
 }  // namespace faultline::tampering
