@@ -154,7 +154,7 @@ void Transport::open_stream(Peer& peer, const Endpoint& endpoint) {
   peer.missed += responded ? 0 : 1;
   if (!responded) peer.open_after = after(env_.clock.now(), backoff_.delay(peer.failures));
   detached(peer);
-  if (responded) report_if_lost(peer);
+  report_if_lost(peer);
 }
 
 void Transport::serve(Stream& stream, const Slice& first_frame, const NextFrame& next) {
@@ -193,6 +193,7 @@ void Transport::serve(Stream& stream, const Slice& first_frame, const NextFrame&
   if (first->history) link.received_lineage = first->history->lineage;
   {
     const Attached attached(*this, peer.accepted, link);
+    peer.was_heard = true;
     owner_.deliver(std::move(*first));
     run(link, next);
   }
@@ -286,7 +287,7 @@ bool Transport::take(Link& link, const Slice& frame) {
   if (link.over) return false;
 
   link.heard = env_.clock.now();
-  link.responded = true;
+  link.responded = link.peer.was_heard = true;
   if (decoded->history) link.received_lineage = decoded->history->lineage;
   owner_.deliver(std::move(*decoded));
   return true;
@@ -362,8 +363,10 @@ void Transport::detached(Peer& peer) {
   }
 }
 
-void Transport::report_if_lost(const Peer& peer) {
-  if (!closed_ && !opening_.cancelled() && preferred(peer) == nullptr) owner_.link_lost(peer.node);
+// A peer sends on only one of two links, so the last link to end may never have carried a message.
+void Transport::report_if_lost(Peer& peer) {
+  if (closed_ || opening_.cancelled() || preferred(peer) != nullptr) return;
+  if (std::exchange(peer.was_heard, false)) owner_.link_lost(peer.node);
 }
 
 bool Transport::has_link(raft::NodeId node) const {

@@ -110,6 +110,7 @@ class Transport {
     std::uint32_t failures = 0;  // The number of consecutive failures.
     std::uint32_t missed = 0;    // The total number of failures.
     Time open_after{};
+    bool was_heard = false;  // Whether a message has arrived since the last link_lost().
     std::optional<ClusterMessage> late_copy{};
   };
   class Attached;
@@ -128,7 +129,7 @@ class Transport {
   Result<> write_queued(Link& link);
   bool silent(const Link& link) const;
   void detached(Peer& peer);
-  void report_if_lost(const Peer& peer);
+  void report_if_lost(Peer& peer);
   void trace(const TracePoint& point, const Peer& peer, const Error& error);
 
   // These members never change.

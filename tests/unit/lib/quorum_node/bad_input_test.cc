@@ -241,6 +241,35 @@ TEST_CASE("quorum input: refused connections show a departure only if the settin
   });
 }
 
+TEST_CASE("quorum input: a peer is lost with its last link, also if that one was always silent") {
+  with_sole_voter([](SoleVoter& voter) {
+    voter.start();
+    Event hang_up;
+    const Endpoint silent = voter.listen([&](auto&...) { CHECK(hang_up.wait()); });
+    int losses = 0;
+    TransportCallbacks owner;
+    owner.deliver = [](const ClusterMessage&) {};
+    owner.locate = [&](raft::NodeId) { return silent; };
+    owner.history = [&] { return voter.node->core().history(); };
+    owner.process = []() -> const raft::Process& { return mock_process; };
+    owner.admit = [](auto&...) { return Result<>(); };
+    owner.link_lost = [&](raft::NodeId) { ++losses; };
+    Transport transport(voter.env, {"test", voter.config.self}, voter.node->authenticator(), owner);
+    transport.send({voter.config.self, mock_key, raft::Term(), raft::Introduction{}});
+
+    const Endpoint own = voter.listen([&](auto&... all) { transport.serve(all...); });
+    auto talking = voter.env.network.connect(own, no_deadline).value();
+    REQUIRE(write_all(*talking, voter.frame(raft::Introduction{}).bytes(), no_deadline));
+    voter.pass();
+    talking = nullptr;
+    voter.pass();
+    CHECK(losses == 0);
+    hang_up.set();
+    voter.pass();
+    CHECK(losses == 1);
+  });
+}
+
 TEST_CASE("quorum input: a sole voter that has moved adopts its new address") {
   with_sole_voter([](SoleVoter& voter) {
     voter.config.client_address = voter.config.bootstrap[voter.config.self.node] = {"n1", 1};
