@@ -41,6 +41,8 @@ void complete_reassignment(const PartitionRecord& partition, std::int32_t min_in
       std::all_of(adding.begin(), adding.end(), [&](BrokerId id) { return contains(isr, id); });
   const std::size_t enough = replication::effective_min_isr(min_insync_replicas, replicas.size());
   if (!all_added || isr.empty() || isr.size() < enough) return;
+  // A partition must not give up a replica that is in sync for one that is not (KAFKA-15665).
+  if (removing.size() > adding.size() && isr.size() < replicas.size()) return;
 
   change.replicas = replicas;
   change.adding.emplace();

@@ -275,22 +275,36 @@ TEST_CASE(
   CHECK(cluster.at(orders).isr == Ids{4, 2});
 }
 
-TEST_CASE("controller: lowering min.insync.replicas completes a waiting reassignment") {
+TEST_CASE("controller: a partition gets fewer replicas only when all that stay are in sync") {
   Cluster cluster;
   for (const BrokerId id : {1, 2, 3}) cluster.join(id);
   const TopicIdPartition orders =
-      cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "2"}});
-  cluster.fall_silent(2);
+      cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "1"}});
+  REQUIRE(cluster.alter(cluster.isr_change(orders, {1, 3})).has_value());
   REQUIRE(cluster.controller.reassign(orders, Ids{1, 2}).has_value());
   cluster.commit();
+  CHECK(cluster.at(orders).removing == Ids{3});
+  REQUIRE(cluster.alter(cluster.isr_change(orders, {1, 3, 2})).has_value());
+  CHECK(cluster.at(orders).replicas == Ids{1, 2});
+}
+
+TEST_CASE("controller: lowering min.insync.replicas completes a waiting reassignment") {
+  Cluster cluster;
+  for (const BrokerId id : {1, 2, 3, 4}) cluster.join(id);
+  const TopicIdPartition orders =
+      cluster.topic("orders", {1, 2, 3}, {{"min.insync.replicas", "3"}});
+  cluster.fall_silent(2);
+  REQUIRE(cluster.controller.reassign(orders, Ids{1, 2, 4}).has_value());
+  cluster.commit();
+  REQUIRE(cluster.alter(cluster.isr_change(orders, {1, 3, 4})).has_value());
   REQUIRE(cluster.at(orders).removing == Ids{3});
   REQUIRE(cluster.controller
               .alter_config(ConfigScope::topic, "orders", {{"min.insync.replicas", "1"}}, false)
               .has_value());
   cluster.commit();
   CHECK(cluster.at(orders).removing.empty());
-  CHECK(cluster.at(orders).replicas == Ids{1, 2});
-  CHECK(cluster.at(orders).isr == Ids{1});
+  CHECK(cluster.at(orders).replicas == Ids{1, 2, 4});
+  CHECK(cluster.at(orders).isr == Ids{1, 4});
 }
 
 TEST_CASE("controller: removing a replica starts a new leader epoch with the same leader") {
