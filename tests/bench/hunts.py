@@ -22,6 +22,16 @@ import tomllib
 MUTANTS = pathlib.Path(__file__).resolve().parents[1] / "mutation/mutants.toml"
 STRATEGIES = ["mixed", "random", "swarm", "novelty"]
 FIRST_SECONDS = 4
+# The unit tests of the two servers.
+TEST_PROGRAMS = (
+    "test_replication",
+    "test_controller",
+    "test_zookeeper",
+    "test_raft",
+    "test_broker",
+    "test_quorum_node",
+    "test_lib",
+)
 
 
 def duration(text):
@@ -59,12 +69,12 @@ class Bench:
                 )
             ]
         else:
-            self.tests = {
-                name: test
-                for test, names in tomllib.loads(MUTANTS.read_text()).items()
+            self.areas = {
+                name: area
+                for area, names in tomllib.loads(MUTANTS.read_text()).items()
                 for name in names
             }
-            names = self.tests
+            names = self.areas
         self.names = [name for name in names if re.search(options.only, name)]
         self.strategies = options.strategy or (
             STRATEGIES if options.kind == "bug" else STRATEGIES[:1]
@@ -98,6 +108,8 @@ class Bench:
             if self.options.kind == "bug"
             else ([], {"FAULTLINE_MUTANT": name})
         )
+        if environment and self.areas[name] == "zookeeper":
+            arguments = ["--system", "zookeeper"]
         ran = subprocess.run(
             [
                 self.program,
@@ -133,11 +145,11 @@ class Bench:
         self.note(name, strategy)
 
     def run_test(self, test, environment):
-        program = next((self.options.build / "tests").rglob(f"test_{test}"))
+        program = next((self.options.build / "tests").rglob(test))
         return subprocess.run(
             [program, "--abort"],
             cwd=program.parent,
-            env=os.environ | environment | {"FAULTLINE_TIER": "nightly"},
+            env=os.environ | environment,
             capture_output=True,
             text=True,
             errors="replace",
@@ -146,14 +158,16 @@ class Bench:
 
     def test(self, name, strategy):
         cell = self.cell(name, strategy)
-        test = self.tests[name]
-        if self.run_test(test, {"FAULTLINE_MUTANT": name}).returncode != 0:
+        for test in TEST_PROGRAMS:
+            if self.run_test(test, {"FAULTLINE_MUTANT": name}).returncode == 0:
+                continue
             # A test that fails without the mutant, too, has found nothing.
             passes = self.folder / f"{test}.passes"
             if not passes.exists() and self.run_test(test, {}).returncode != 0:
-                sys.exit(f"test_{test} fails without a mutant")
+                sys.exit(f"{test} fails without a mutant")
             passes.touch()
-            cell["found"] = f"test_{test}"
+            cell["found"] = test
+            break
         cell["tested"] = True
         self.note(name, strategy)
 

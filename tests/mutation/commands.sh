@@ -14,7 +14,8 @@ cmd_mutants() {
 
   shift
   [[ " $* " == *" --no-tests "* ]] ||
-    mapfile -t tests < <(sed -nE 's/^\[(\w+)\]$/test_\1/p' "$ROOT/tests/mutation/mutants.toml")
+    mapfile -t tests < <(PYTHONPATH=$ROOT/tests "$PYTHON" -B -c \
+      'from bench.hunts import TEST_PROGRAMS; print(*TEST_PROGRAMS, sep="\n")')
   [[ " $* " == *" --help "* ]] ||
     (locked mutants && "${overlay[@]}" copy && "$copy/dev" build "$PRESET" faultline "${tests[@]}")
   exec "$PYTHON" -B "$ROOT/tests/bench/hunts.py" mutant --build "$copy/build/$PRESET" "$@"

@@ -144,6 +144,13 @@ class Measurement:
         draft.replace(draft.with_suffix(".json"))
         sys.stderr.write(f"{results.describe(result):<44} {mutant}\n")
 
+    def test(self, mutant, tests):
+        """Returns a unit test that kills a mutant which the hunt has left, or None."""
+        number = self.numbers[mutant]
+        if self.result(mutant)["outcome"] in ("killed", "not tried"):
+            return None
+        return unit_tests.first_failure(number, tests.get(number, []))
+
 
 def pattern(text):
     try:
@@ -189,9 +196,7 @@ def parse_options():
         help="N runs in place of both times: the same on any machine",
     )
     parser.add_argument(
-        "--unit-tests",
-        action="store_true",
-        help="name a unit test for each guard that no run fires",
+        "--no-tests", action="store_true", help="leave the mutants to the hunt alone"
     )
     parser.add_argument(
         "--budget", type=duration, default="2h", help="begin no mutant after this time (2h)"
@@ -218,13 +223,14 @@ def main():
         print("\n".join(map(str, sample)))
         return
 
-    instrumented.build(numbers, unit_tests.TARGETS if options.unit_tests else ())
+    instrumented.build(numbers, () if options.no_tests else unit_tests.TARGETS)
     measurement = Measurement(options, numbers)
     pool = ThreadPoolExecutor(options.jobs)
     try:
         measurement.record(pool)
         list(pool.map(measurement.measure, sample))
-        tests = unit_tests.firing_tests(measurement.folder, pool) if options.unit_tests else {}
+        tests = {} if options.no_tests else unit_tests.firing_tests(measurement.folder, pool)
+        failures = dict(zip(sample, pool.map(lambda one: measurement.test(one, tests), sample)))
     except KeyboardInterrupt:
         sys.exit("interrupted: the same command goes on from here")
     finally:
@@ -237,12 +243,14 @@ def main():
     }
     for mutant, result in found.items():
         if result["outcome"] in results.UNUSED and numbers[mutant] in tests:
-            result["test"] = tests[numbers[mutant]]
+            result["test"] = tests[numbers[mutant]][0][0]
+        if failures.get(mutant):
+            result["failed_test"] = failures[mutant]
         if result["outcome"] != "killed" and mutant.name in reasons:
             result["harmless"] = reasons[mutant.name]
 
     runs = collections.Counter(run.system for run in measurement.runs)
-    report = results.Report(runs, found, sample, shown, options.unit_tests)
+    report = results.Report(runs, found, sample, shown, not options.no_tests)
     page = report.write_pages(ROOT / "build/mutation/report")
     print(report.json() if options.json else f"{report.text()}\n\nBeside the source: {page}")
 

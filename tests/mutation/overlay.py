@@ -3,7 +3,7 @@ See README.md.
 
   check    the patch applies, and has exactly the mutants of mutants.toml
   copy     bring build/written-mutants/ up to date: the whole tree, with the mutants
-  edit     make build/mutants-edit/: the sources of lib/ and broker/, with as many mutants as still
+  edit     make build/mutants-edit/: the sources of the servers, with as many mutants as still
            apply
   refresh  write mutants.patch from build/mutants-edit/
 """
@@ -35,7 +35,7 @@ def files_of_tree(*patterns):
 
 
 def mutable_sources():
-    return files_of_tree("lib/*.cc", "broker/*.cc")
+    return files_of_tree("lib/*.cc", "broker/*.cc", "zookeeper/*.cc")
 
 
 def write_file(target, content):

@@ -11,6 +11,7 @@ from overlay import ROOT, write_file
 
 UNUSED = ("not reached", "never different")
 OUTCOMES = ("killed", "not noticed", "too rare", *UNUSED, "not tried")
+EITHER = "hunt or tests"
 ADVICE = """\
 not noticed: a run decided otherwise, and no rule saw it. Add a rule, unless it is harmless.
 too rare, not reached, never different: no run needed the line. Add a workload or a test."""
@@ -21,13 +22,19 @@ td { padding: 0 .6em; vertical-align: top; } pre, .code { font: 13px monospace; 
 .rare, .reached, .different { background: #fff3c4; }</style>"""
 
 
+def is_killed(result):
+    return result["outcome"] == "killed" or "failed_test" in result
+
+
 def describe(result):
     text = result["outcome"]
     if "by" in result:
         text += f" by {result['by']} in run {result['runs']}"
     elif result.get("runs"):
         text += f" in {result['runs']} run" + "s" * (result["runs"] != 1)
-    if "test" in result:
+    if "failed_test" in result:
+        text += f'; killed by the test "{result["failed_test"]}"'
+    elif "test" in result:
         text += f'; differs in the test "{result["test"]}"'
     return text + (f"; harmless: {result['harmless']}" if "harmless" in result else "")
 
@@ -73,7 +80,20 @@ class Report:
         return self.table(self.results, columns, columns_of)
 
     def score(self):
-        return self.table(self.sample, OUTCOMES, lambda _, result: [result["outcome"]])
+        def columns_of(_, result):
+            yield result["outcome"]
+            yield from [EITHER] * is_killed(result)
+
+        return self.table(self.sample, [*OUTCOMES, *[EITHER] * self.has_tests], columns_of)
+
+    def joint_score(self):
+        results = [self.results[one] for one in self.sample]
+        harmful = [result for result in results if "harmless" not in result]
+        return (
+            f"{sum(map(is_killed, results))} of {len(results)} killed by the hunt or the unit "
+            f"tests, and {sum(map(is_killed, harmful))} of the {len(harmful)} that are not in "
+            "harmless.toml."
+        )
 
     def text(self):
         runs = " and ".join(f"{count} runs of {system}" for system, count in self.runs.items())
@@ -93,11 +113,13 @@ class Report:
             f"{one}\n{'':10}{describe(self.results[one])}"
             for outcome in OUTCOMES[1:-1]
             for one in self.sample
-            if self.results[one]["outcome"] == outcome
+            if self.results[one]["outcome"] == outcome and not is_killed(self.results[one])
         ]
         parts += [
-            f"{score['all']['killed']} of {len(self.sample)} in the sample killed, {crashes} of "
-            f"them by a crash or an assertion. Of the others, {harmless} are in harmless.toml.",
+            f"{score['all']['killed']} of {len(self.sample)} in the sample killed by the hunt, "
+            f"{crashes} of them by a crash or an assertion. Of the others, {harmless} are in "
+            "harmless.toml.",
+            *([self.joint_score()] if self.has_tests else []),
             table_text(score),
             *([ADVICE, "\n".join(survivors)] if survivors else []),
         ]

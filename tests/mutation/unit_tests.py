@@ -1,26 +1,21 @@
 """Finds out which unit test fires each guard, by running each test alone without a mutant. A fuzzer
 counts with the seeds that are in the repository."""
 
+import collections
 import hashlib
 import os
 import re
+import signal
 import subprocess
 import sys
 import tempfile
 from xml.etree import ElementTree
 
 from instrumented import BUILD
-from recording import DIFFERENT, entries
+from recording import DIFFERENT, RUN_SECONDS_MAX, entries
 
-PROGRAMS = (
-    "test_broker",
-    "test_controller",
-    "test_replication",
-    "test_raft",
-    "test_quorum_node",
-    "test_zookeeper",
-    "test_lib",
-)
+from bench.hunts import TEST_PROGRAMS as PROGRAMS
+
 FUZZERS = (
     "compaction",
     "group_records",
@@ -56,26 +51,28 @@ def commands():
             yield f"fuzzer {name}", [program, "-runs=0", *seeds]
 
 
+def passes(command, variables):
+    with tempfile.TemporaryDirectory() as scratch:
+        environment = os.environ | variables | {"RC_PARAMS": "seed=1"}
+        ran = subprocess.run(command, cwd=scratch, env=environment, capture_output=True)
+    if ran.returncode == -signal.SIGINT:
+        raise KeyboardInterrupt
+    return ran.returncode == 0
+
+
 def marks_of(command, name, file):
     if not file.exists():
         draft = file.with_suffix(".draft")
         draft.write_bytes(b"")
-        with tempfile.TemporaryDirectory() as scratch:
-            ran = subprocess.run(
-                command,
-                cwd=scratch,
-                env=os.environ | {"FAULTLINE_MUTANT_MARKS": str(draft), "RC_PARAMS": "seed=1"},
-                capture_output=True,
-            )
-        if ran.returncode != 0:
+        if not passes(command, {"FAULTLINE_MUTANT_MARKS": str(draft)}):
             sys.exit(f"this test fails without a mutant: {name}")
         draft.replace(file)
     return [marks for _, marks, _ in entries(file)]
 
 
 def firing_tests(folder, pool):
-    """Returns a test in which the site differs, by the mutant's number. The test that touches the
-    least code is the one that is most likely about this site."""
+    """Returns the name and command of each test in which a site differs, by the mutant's number.
+    The test that touches the least code comes first, because it is most likely about that site."""
     tests = []
     for name, command in commands():
         # A test runs again if its program, or a folder of seeds, has changed.
@@ -85,9 +82,20 @@ def firing_tests(folder, pool):
     print(f"running {len(tests)} unit tests", file=sys.stderr)
 
     def sites_of(test):
-        return test[1], {
-            n for marks in marks_of(*test) for n, mark in enumerate(marks) if mark & DIFFERENT
-        }
+        return {n for marks in marks_of(*test) for n, mark in enumerate(marks) if mark & DIFFERENT}
 
-    widest_first = sorted(pool.map(sites_of, tests), key=lambda one: -len(one[1]))
-    return {number: name for name, sites in widest_first for number in sites}
+    firing = collections.defaultdict(list)
+    marked = zip(tests, pool.map(sites_of, tests))
+    for (command, name, _), sites in sorted(marked, key=lambda one: len(one[1])):
+        for number in sites:
+            firing[number].append((name, command))
+    return firing
+
+
+def first_failure(number, tests):
+    """Returns the name of the first of `tests` that fails with the mutant, or None."""
+    limits = "prlimit", f"--cpu={RUN_SECONDS_MAX}", f"--as={8 << 30}", "--core=0"
+    for name, command in tests:
+        if not passes([*limits, *command], {"FAULTLINE_MUTANT": str(number)}):
+            return name
+    return None

@@ -17,6 +17,6 @@ def test_the_score_of_the_fixed_sample_does_not_fall(name):
     options = "--only", f"^({'|'.join(sample['killed'])})", "--runs", str(sample["runs"]), "--json"
     if "profile" in sample:
         options += "--focus", sample["profile"]
-    result = json.loads(dev("mutants", *options, stdout=subprocess.PIPE).stdout)
+    result = json.loads(dev("mutants", "--no-tests", *options, stdout=subprocess.PIPE).stdout)
     tried = [result["mutants"][one] for one in result["sample"]]
     assert tried and [one for one in tried if one["outcome"] != "killed"] == []
