@@ -20,7 +20,8 @@ struct RuleSet {
   std::array<std::string_view, 6> rules{};  // The rule names. Unused elements at the end are empty.
 };
 
-/// An owning copy of a RuleSet, with the number of items that its rules were applied to.
+/// An owning copy of a RuleSet, with the number of items that its rules were applied to. An
+/// entry without rules counts items that a monitor has skipped (harness::Run::skips()).
 struct Examined {
   std::string noun{};
   std::uint64_t count = 0;

@@ -106,6 +106,7 @@ inline constexpr std::string_view derived_state_differs = "derived-state-differs
 inline constexpr std::string_view fenced_batch_appended = "fenced-batch-appended";
 inline constexpr std::string_view producers_at_odds = "producers-at-odds";
 inline constexpr std::string_view known_batch_refused = "known-batch-refused";
+inline constexpr std::string_view answer_not_committed = "answer-not-committed";
 inline constexpr std::string_view gap_after_refusal = "gap-after-refusal";
 inline constexpr std::string_view hanging_transaction = "hanging-transaction";
 inline constexpr std::string_view transaction_overdue = "transaction-overdue";

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/catalog/counters.h"
 #include "broker/client/connection.h"
 #include "runtime/sync.h"
 
@@ -68,7 +69,7 @@ struct Connection::Core {
   /// The calls that expect no response. They complete when the current write ends.
   std::vector<Call*> unanswered;
   Condition queued_changed;
-  std::int32_t last_correlation_id = 0;
+  std::int32_t last_correlation_id = first_value(counters::correlation_id, 0);
   /// The last ConnectionConfig::history that the broker has certainly received.
   Slice shown_history;
   Time renewal_due = no_deadline;  // The time when the login must be renewed.

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "broker/catalog/counters.h"
 #include "broker/controller/controller.h"
 #include "broker/controller/placement.h"
 #include "broker/controller/reassignment.h"
@@ -163,6 +164,8 @@ void Controller::add_partition(const Uuid& topic, std::int32_t index,
   partition.topic_id = topic;
   partition.partition = index;
   partition.replicas = replicas;
+  partition.leader_epoch = first_value(counters::leader_epoch, 0);
+  partition.partition_epoch = first_value(counters::partition_epoch, 0);
   // The partition has no records yet, so all active replicas are in sync.
   for (const BrokerId id : replicas) {
     if (image_.active(id)) partition.isr.push_back(id);

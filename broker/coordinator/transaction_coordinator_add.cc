@@ -51,6 +51,7 @@ Outcome<std::vector<TopicPartition>> checked_partitions(const Addition& addition
 AdditionResult decide_addition(transaction::TransactionMachine& machine, Step& step,
                                const Addition& addition) {
   const transaction::Producer producer{addition.producer_id, addition.producer_epoch};
+  step.caused_by(StepCause::other, addition.transactional_id);
   Outcome<std::vector<TopicPartition>> partitions = checked_partitions(addition, step.image);
   if (partitions && !addition.verify_only) {
     return same_for_all(

@@ -1,1 +1,1 @@
-faultline_component(fetch_cache DEPS base)
+faultline_component(fetch_cache DEPS broker_catalog base)

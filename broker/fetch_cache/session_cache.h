@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/time.h"
+#include "broker/catalog/counters.h"
 
 namespace faultline::fetch_cache {
 
@@ -24,7 +25,10 @@ inline constexpr SessionId no_session = 0;
 inline constexpr std::int32_t opening_epoch = 0;   // The client asks for a new session.
 inline constexpr std::int32_t closing_epoch = -1;  // The client does not want a new session.
 /// Returns the epoch that follows `epoch`. It wraps around to 1.
-constexpr std::int32_t next_epoch(std::int32_t epoch) { return epoch == INT32_MAX ? 1 : epoch + 1; }
+inline std::int32_t next_epoch(std::int32_t epoch) {
+  if (epoch == opening_epoch) return first_value(counters::session_epoch, 1);
+  return epoch == INT32_MAX ? 1 : epoch + 1;
+}
 
 /// A session cannot be evicted before it reaches this age, as in Kafka.
 inline constexpr Duration eviction_age = std::chrono::minutes(2);
@@ -80,7 +84,7 @@ class SessionCache {
     std::size_t bytes = 0;
     Time opened_at;
     Time used_at;
-    std::int32_t epoch = 1;  // The epoch that the next request must have.
+    std::int32_t epoch = next_epoch(opening_epoch);  // The epoch that the next request must have.
     bool busy = true;
     bool closed = false;
   };

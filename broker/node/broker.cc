@@ -652,6 +652,7 @@ Result<> Broker::close() {
   // failure yet.
   if (lifecycle_->epoch() == metadata::no_broker_epoch || log_directories().offline_count() > 0)
     return {};
+  env_.trace.emit(closes_cleanly);
   return note_clean_shutdown(env_.disk, lifecycle_->epoch(), disk_deadline());
 }
 

@@ -14,6 +14,9 @@
 
 namespace faultline {
 
+/// The broker is about to write the file.
+inline constexpr TracePoint closes_cleanly{"broker.closes_cleanly", TraceLevel::debug};
+
 /// Returns the epoch of the previous incarnation, if it shut down cleanly. Removes the file
 /// durably, since the file describes only one shutdown. Errors: as the disk. An unreadable file
 /// proves nothing, and is not an error.

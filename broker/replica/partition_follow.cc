@@ -8,6 +8,7 @@
 #include "broker/metadata/topic_name.h"
 #include "broker/replica/partition.h"
 #include "broker/replica/repair/durable_extents.h"
+#include "broker/replica/trace_points.h"
 
 namespace faultline {
 namespace {
@@ -228,6 +229,7 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
   if (done || refused || !withdrawn) being_cut_ = false;
   note_extent();
   high_watermark_ = std::min(high_watermark_, end);
+  emit_event(host_.env.trace, CutFinished{name_, end});
 
   auto* role = std::get_if<FollowerRole>(&role_);
   if (role == nullptr || role->rules().leader_epoch() != epoch) return done;

@@ -102,6 +102,16 @@ struct MemberProposed {
       EventField("broker_epoch", &MemberProposed::broker_epoch)};
 };
 
+/// A follower's truncation is over, and the offsets of its log mean something again.
+struct CutFinished {
+  std::string_view partition;
+  std::int64_t end = 0;
+
+  static constexpr TracePoint point{"partition.cut_finished", TraceLevel::debug};
+  static constexpr std::tuple fields{EventField("partition", &CutFinished::partition),
+                                     EventField("end", &CutFinished::end)};
+};
+
 /// A replica has become the leader of its partition.
 struct BeganLeading {
   std::string_view partition;

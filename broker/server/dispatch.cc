@@ -4,6 +4,7 @@
 
 #include "broker/catalog/bugs.h"
 #include "broker/security/access/rules.h"
+#include "broker/server/answers.h"
 #include "broker/server/dispatch_table.h"
 #include "broker/server/handlers/admin/admin_log.h"
 #include "broker/server/handlers/admin/delegation_tokens.h"
@@ -33,8 +34,16 @@ constexpr Duration metadata_timeout = 1s;
 template <class Request, class Handler>
 client::ResponseTo<Request> screened(Rule<Request> rule, const BrokerCall& call, Request& request,
                                      const Handler& handler) {
-  return access::screen(rule, access_of(call.context), request, call.header.api_version,
-                        [&] { return with_changes_logged(call.context, request, handler); });
+  Trace& trace = call.context.env.trace;
+  trace.emit(request_begins);
+  auto response =
+      access::screen(rule, access_of(call.context), request, call.header.api_version,
+                     [&] { return with_changes_logged(call.context, request, handler); });
+  if (!trace.enabled(RequestAnswered::point.level)) return response;
+  if constexpr (requires { trace_claims(trace, response); }) trace_claims(trace, response);
+  emit_event(trace, RequestAnswered{to_string(Request::api_key),
+                                    first_error(response) != ErrorCode::none});
+  return response;
 }
 
 template <class Request, Rule<Request> rule>
@@ -110,6 +119,8 @@ Result<FinishRequest> defer_fetch(BrokerCall deferred) {
     MemoryCharge memory = TRY(decode_call(call, request));
     FetchResult response = TRY(fetch_within_quota(call.context, call.header, request));
     const bool is_follower = !fetcher_of(request, call.header.api_version).is_consumer();
+    if (!is_follower)
+      trace_fetched(call.context.env.trace, response.response, call.context.broker.image());
     if (!is_follower && call.context.broker.meters() != nullptr)
       count_consumer_fetch(call.context.broker, response.response);
     Reply reply =
@@ -136,17 +147,17 @@ Result<FinishRequest> defer_share_fetch(BrokerCall deferred) {
 Result<FinishRequest> append_produced(BrokerCall call) {
   protocol::ProduceRequest request;
   MemoryCharge memory = TRY(decode_call(call, request));
-  const bool responded = request.acks != 0;
   FinishProduce finish =
       start_produce(call.context, request, call.header.api_version, std::move(memory));
   Caller& caller = call.context.caller;
   charge_produced(caller, call.header, call.body.size());
-  return FinishRequest([&caller, header = std::move(call.header), responded,
-                        finish = std::move(finish)]() -> Result<Reply> {
+  return FinishRequest([&caller, &trace = call.context.env.trace, header = std::move(call.header),
+                        acks = request.acks, finish = std::move(finish)]() -> Result<Reply> {
     protocol::ProduceResponse response = TRY(finish());
+    trace_produced(trace, response, acks);
     // This call also charges the request's time, so it is needed even with acks=0.
     response.throttle_time_ms = throttle_time_ms(caller, header);
-    return responded ? reply_to(header, response) : Reply{};
+    return acks != 0 ? reply_to(header, response) : Reply{};
   });
 }
 

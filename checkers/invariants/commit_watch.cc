@@ -112,8 +112,6 @@ std::vector<Finding> CommitWatch::observe(const PartitionView& view,
                                           std::int64_t acknowledged_end,
                                           std::int64_t deleted_below) {
   std::vector<Finding> findings;
-  if (given_up_.contains(view.partition)) return findings;
-
   Committed& committed = committed_[view.partition];
   if (acknowledged_end > committed.end) committed = {acknowledged_end, -1};
   for (const ReplicaMarks& replica : replicas) {

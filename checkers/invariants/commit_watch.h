@@ -57,8 +57,8 @@ struct ReplicaMarks {
   std::vector<ProducerMark> producers{};
 };
 
-/// Checks each partition over a whole run. It applies to topics that sync before they acknowledge
-/// and allow no unclean election.
+/// Checks each partition over a whole run. It applies while no fault can take an acknowledged
+/// record, and until the partition's first unclean election.
 class CommitWatch {
  public:
   /// A record is committed if it was acknowledged with acks=all (up to `acknowledged_end`), or is
@@ -79,9 +79,6 @@ class CommitWatch {
   std::vector<Finding> observe(const PartitionView& view, std::span<const ReplicaMarks> replicas,
                                std::int64_t acknowledged_end, std::int64_t deleted_below = 0);
 
-  /// Stops checking the partition. Call this after an unclean election, which voids the guarantees.
-  void give_up(const Subject& partition) { given_up_.insert(partition); }
-
  private:
   struct Committed {
     std::int64_t end = 0;
@@ -99,7 +96,6 @@ class CommitWatch {
 
   std::map<Subject, Committed> committed_;
   std::map<Subject, Members> members_;
-  std::set<Subject> given_up_;
 };
 
 }  // namespace faultline::checkers

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/sequence.h"
 #include "checkers/invariants/partition_finding.h"
 
 namespace faultline::checkers {
@@ -17,7 +18,7 @@ std::vector<Finding> GroupWatch::observe(GroupStep step) {
   if (std::exchange(is_classic_, step.is_classic) != step.is_classic ||
       step.kind == GroupStep::Kind::loaded)
     members_.clear();
-  if (!members_.empty() && step.epoch < epoch_ && epoch_ < INT32_MAX) {
+  if (!members_.empty() && epoch_ > 0 && wrapping_precedes(step.epoch, epoch_)) {
     add(findings, {anomaly::illegal_transition, "group-epoch"}, {},
         "the epoch of group {} goes back from {} to {}", group_, epoch_, step.epoch);
   }
@@ -44,10 +45,10 @@ void GroupWatch::check_sender(const GroupStep& step, std::vector<Finding>& findi
     // KIP-1251 accepts an older epoch for partitions that the member has owned ever since.
     const auto was_owned = [&](const TopicIdPartition& partition) {
       return std::ranges::any_of(member.partitions, [&](const auto& grant) {
-        return grant.first == partition && grant.second <= step.sender_epoch;
+        return grant.first == partition && !wrapping_precedes(step.sender_epoch, grant.second);
       });
     };
-    if (commits && step.sender_epoch < member.epoch &&
+    if (commits && step.sender_epoch >= 0 && wrapping_precedes(step.sender_epoch, member.epoch) &&
         std::ranges::all_of(step.committed, was_owned))
       return;
   }

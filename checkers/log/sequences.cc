@@ -7,9 +7,9 @@
 // record may be at an unpolled offset. A poll reports producers for all of its records or for none.
 // If it does report them, a record without a producer was sent without idempotence.
 #include <algorithm>
-#include <limits>
 #include <tuple>
 
+#include "base/sequence.h"
 #include "checkers/log/log_rules.h"
 
 namespace faultline::checkers {
@@ -118,12 +118,11 @@ void find_sequence_errors(const LogCheck& check) {
       continue;
     }
 
-    const bool wrapped = before.sequence == std::numeric_limits<std::int32_t>::max();
-    const std::int32_t expected = wrapped ? 0 : before.sequence + 1;
+    const std::int32_t expected = sequence_after(before.sequence, 1);
     if (after.sequence == expected || after.sequence == before.sequence) continue;
     const bool all_known =
         after.offset - before.offset == std::int64_t{after.rank} - std::int64_t{before.rank};
-    if (after.sequence < before.sequence && !wrapped) {
+    if (wrapping_precedes(after.sequence, before.sequence)) {
       add(check, anomaly::sequence_out_of_order, "sent later, and earlier in the log", before,
           after);
     } else if (all_known) {

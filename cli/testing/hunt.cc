@@ -110,13 +110,28 @@ Result<std::vector<harness::Scenario>> chosen_profiles(const harness::System& sy
   return chosen;
 }
 
+// A profile has the faults that its own broker survives. So --like selects the profiles that are
+// written for that broker, if there are any, and does not change the others.
+void keep_profiles_like(std::span<const std::string> settings,
+                        std::vector<harness::Scenario>& profiles) {
+  for (const std::string& setting : settings) {
+    if (!setting.starts_with("like=")) continue;
+    const auto is_of_other = [&](const harness::Scenario& profile) {
+      const Result<harness::Scenario> changed = profile_with(profile, {&setting, 1});
+      return !changed || harness::write_scenario(*changed) != harness::write_scenario(profile);
+    };
+    if (!std::ranges::all_of(profiles, is_of_other)) std::erase_if(profiles, is_of_other);
+  }
+}
+
 Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
   const harness::System& system = *TRY(hunted_system(options));
   const std::vector<std::string>& settings = options.settings;
   std::vector<std::string> files = options.focus;
   std::vector<harness::Scenario> profiles;
 
-  const std::vector<harness::Scenario> built_in = TRY(chosen_profiles(system, options.focus));
+  std::vector<harness::Scenario> built_in = TRY(chosen_profiles(system, options.focus));
+  if (options.focus.empty()) keep_profiles_like(settings, built_in);
   for (const harness::Scenario& profile : built_in) {
     std::erase_if(files, [&](const std::string& word) { return selects_profile(word, profile); });
     profiles.push_back(TRY(profile_with(profile, settings)));

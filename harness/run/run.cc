@@ -274,6 +274,14 @@ void Run::count(const checkers::RuleSet& set, std::uint64_t things) {
   counted_.emplace_back(&set, things);
 }
 
+void Run::begin_counters_near_limits() {
+  if (!scenario.buggify || scenario.real) return;
+  counters_.emplace(seed, [this](const Counter& counter, std::int64_t value) {
+    events.add({"buggify.counter", "buggify",
+                "each " + std::string(counter.name) + " begins at " + std::to_string(value)});
+  });
+}
+
 bool Run::begin(Deployment& deployment) {
   deployment_ = &deployment;
   for (const NodeNames* names : {&topology.servers, &topology.clients}) {
@@ -406,6 +414,7 @@ RunResult Run::conclude() {
   result.outcome = worst_of(result.findings);
   for (const auto& [set, count] : counted_)
     result.examined.push_back(checkers::examined(*set, count));
+  for (const auto& [what, count] : skipped_) result.examined.push_back({std::string(what), count});
   if (!result.service && !result.operations.empty())
     result.service = service_of(result.operations, Time(scenario.duration));
   return std::move(result);

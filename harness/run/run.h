@@ -19,6 +19,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/counter.h"
 #include "harness/faults/nemesis.h"
 #include "harness/run/event_log.h"
 #include "harness/run/result.h"
@@ -141,6 +142,15 @@ class Run {
   /// shown as never exercised.
   /// Requires: `set` outlives the run.
   void count(const checkers::RuleSet& set, std::uint64_t things = 1);
+  /// Returns `is_exempt`, and counts it if it is true. A monitor calls this wherever it leaves a
+  /// rule off. `what` is a literal that names the things in the plural, and gives the reason.
+  bool skips(bool is_exempt, std::string_view what) {
+    if (is_exempt) ++skipped_[what];
+    return is_exempt;
+  }
+  /// With buggify, begins some counters near their limits (base/counter.h). A deployment calls this
+  /// before it creates a server, unless a client expects particular values.
+  void begin_counters_near_limits();
 
   /// Puts the verdict on `result.client_history()` into `result.log`, which conclude() reports.
   /// A deployment calls this only if it needs the verdict. Requires: the history is complete.
@@ -190,6 +200,8 @@ class Run {
   std::optional<Nemesis> nemesis_;
   std::map<std::size_t, Broken> broken_;  // The findings, keyed by the rank of their rule.
   std::vector<std::pair<const checkers::RuleSet*, std::uint64_t>> counted_;
+  std::map<std::string_view, std::uint64_t> skipped_;
+  std::optional<CountersNearLimits> counters_;
   Time began_{};
   Time settled_ = no_deadline;
   Time left_fault_model_ = no_deadline;

@@ -11,4 +11,12 @@ constexpr std::int32_t sequence_after(std::int32_t sequence, std::uint64_t count
   return static_cast<std::int32_t>((static_cast<std::uint64_t>(sequence) + count) & INT32_MAX);
 }
 
+/// Returns the order of two numbers that wrap after INT32_MAX, such as sequence numbers or the
+/// epochs of a group. The shorter distance between them decides. Requires: neither is negative.
+constexpr bool wrapping_precedes(std::int32_t earlier, std::int32_t later) {
+  const std::uint32_t distance =
+      (static_cast<std::uint32_t>(later) - static_cast<std::uint32_t>(earlier)) & INT32_MAX;
+  return distance != 0 && distance <= INT32_MAX / 2;
+}
+
 }  // namespace faultline

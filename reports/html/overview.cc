@@ -150,7 +150,9 @@ std::string rule_cards(const Overview& overview) {
   std::set<std::string> idle;
   std::string held_rows;
   std::string idle_rows;
+  std::string skipped_rows;
   for (checkers::Examined& set : sets) {
+    if (set.rules.empty()) skipped_rows += counted_row(std::to_string(set.count), set.noun, "");
     counted.insert(set.rules.begin(), set.rules.end());
     std::erase_if(set.rules, [&](const std::string& rule) {
       return statistics.broken.contains(rule) || statistics.tolerated.contains(rule) ||
@@ -174,6 +176,7 @@ std::string rule_cards(const Overview& overview) {
                    "with what they were applied to, in all runs together", table_html(held_rows)) +
          card_html(fmt::format("Rules that were never exercised: {}", idle.size()),
                    "these runs say nothing about them", table_html(idle_rows)) +
+         card_html("What the rules skipped", "in all runs together", table_html(skipped_rows)) +
          card_html("Rules without a count",
                    "no run broke them, and their checkers do not count what they examine",
                    rules_html(uncounted));

@@ -27,6 +27,16 @@ class Hunt(InFolder):
             r"64 runs(.|\n)*never reached:",
         )
         self.assertIn("log_truncated", self.tally()["probes"])
+        self.assertIn("What the rules skipped", (self.folder / "hunt/index.html").read_text())
+
+    def test_like_hunts_in_the_broker_that_behaves_as_kafka_and_checks_its_invariants(self):
+        for like, product in ("kafka-4", "Kafka 4.4"), ("kafka-3", "Kafka 3.9"):
+            self.call(0, "hunt", "--like", like, "--runs", "8", "--out", like)
+            tally = self.tally(like)
+            self.assertIn(product, tally["conditions"]["behaviour"])
+            counted = (one["rules"] for one in tally["statistics"]["examined"] if one["count"])
+            rules = {rule for some in counted for rule in some}
+            self.assertLessEqual({"answer-not-committed", "member-lacks-committed"}, rules)
 
     @pytest.mark.ci
     def test_shards_under_gnu_parallel_merge_into_one_finding_whose_report_fails_again(self):

@@ -1,1 +1,1 @@
-faultline_component(zookeeper_client DEPS zookeeper_protocol runtime codec base)
+faultline_component(zookeeper_client DEPS zookeeper_catalog zookeeper_protocol runtime codec base)

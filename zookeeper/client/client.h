@@ -17,6 +17,7 @@
 #include "runtime/env.h"
 #include "runtime/frame_reader.h"
 #include "runtime/sync.h"
+#include "zookeeper/catalog/counters.h"
 #include "zookeeper/protocol/messages.h"
 
 namespace faultline::zookeeper {
@@ -98,7 +99,7 @@ class Client {
   std::string password_ = std::string(password_bytes, '\0');
   Duration timeout_;
   Zxid last_zxid_ = 0;
-  std::int32_t last_xid_ = 0;
+  std::int32_t last_xid_ = first_value(counters::xid, 0);
   std::set<std::string> data_watches_;
   std::set<std::string> exist_watches_;
   std::set<std::string> child_watches_;

@@ -2,6 +2,7 @@
 
 #include "base/check.h"
 #include "zookeeper/catalog/bugs.h"
+#include "zookeeper/catalog/counters.h"
 #include "zookeeper/catalog/probes.h"
 #include "zookeeper/protocol/path.h"
 
@@ -143,6 +144,7 @@ State State::initial() {
   const auto readable =
       std::make_shared<const StoredAcl>(Acl{{permission::read, {"world", "anyone"}}});
   State state;
+  state.zxid = first_value<Zxid>(counters::zxid, 0);
   state.tree.exchange(root_path, Znode{.data = Slice(), .acl = open, .child_count = 1});
   state.tree.exchange(system_path, Znode{.data = Slice(), .acl = open, .child_count = 2});
   state.tree.exchange(config_path, Znode{.data = Slice(), .acl = readable, .aversion = -1});

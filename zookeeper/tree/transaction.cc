@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "zookeeper/catalog/bugs.h"
+#include "zookeeper/catalog/counters.h"
 #include "zookeeper/catalog/probes.h"
 #include "zookeeper/protocol/path.h"
 
@@ -15,6 +16,12 @@ constexpr std::int64_t ttl_ms_max = (std::int64_t{1} << 40) - 1;
 /// Counters wrap around, as Java's do.
 std::int32_t incremented(std::int32_t counter) {
   return static_cast<std::int32_t>(static_cast<std::uint32_t>(counter) + 1);
+}
+
+/// A version skips -1, which means "any version" in a request (ZOOKEEPER-4743).
+std::int32_t next_version(std::int32_t version) {
+  const std::int32_t next = incremented(version);
+  return next == any_version ? 0 : next;
 }
 
 /// Copies a request's data, because a reference would make the znode keep the whole batch in
@@ -35,6 +42,10 @@ bool has_parent_path(std::string_view path) {
 }
 
 }  // namespace
+
+std::int32_t first_version() {
+  return first_value(counters::version_before_any, first_value(counters::version_before_wrap, 0));
+}
 
 Reply Transaction::write(const Operation& operation) {
   Reply reply{.code = operation.code};
@@ -110,6 +121,7 @@ ErrorCode Transaction::create(const Operation& operation, Reply& reply) {
              .mtime = time_ms_,
              .owner = is_ephemeral(operation.mode) ? session_ : 0,
              .ttl_ms = has_ttl(operation.mode) ? operation.ttl_ms : 0,
+             .version = first_version(),
              .is_container = operation.mode == CreateMode::container};
 
   parent.children_created = incremented(parent.children_created);
@@ -165,7 +177,7 @@ ErrorCode Transaction::set_acl(const Operation& operation, Reply& reply) {
 
   Znode node = *tree_.find(operation.path);
   node.acl = std::make_shared<const StoredAcl>(*std::move(acl));
-  node.aversion = incremented(node.aversion);
+  node.aversion = next_version(node.aversion);
   reply.stat = node.stat();
   put(operation.path, std::move(node));
   return ErrorCode::ok;
@@ -185,7 +197,7 @@ ErrorCode Transaction::check(const Operation& operation, std::int32_t permission
 void Transaction::set(std::string_view path, const Data& data) {
   Znode node = *tree_.find(path);
   node.data = own_copy(data);
-  node.version = incremented(node.version);
+  node.version = next_version(node.version);
   node.mzxid = zxid_;
   node.mtime = time_ms_;
   changes_.push_back({EventType::data_changed, std::string(path), node.acl});

@@ -75,4 +75,7 @@ class Transaction {
   std::vector<std::pair<std::string, std::optional<Znode>>> replaced_;
 };
 
+/// Returns the version of a new znode. It is 0, unless buggify begins it near a limit.
+std::int32_t first_version();
+
 }  // namespace faultline::zookeeper

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/sequence.h"
+
 namespace faultline::client {
 namespace {
 
@@ -52,6 +54,10 @@ class StickyAssignment {
     std::optional<std::size_t> next;
   };
 
+  static bool is_older(std::int32_t generation, std::int32_t other) {
+    return generation < 0 || other < 0 ? generation < other : wrapping_precedes(generation, other);
+  }
+
   // If two members claim the same partition, one of them has missed a generation, so the claim from
   // the newer generation wins.
   void find_owners() {
@@ -60,7 +66,7 @@ class StickyAssignment {
         const auto found = seats_.find(partition);
         if (found == seats_.end()) continue;
         std::optional<std::size_t>& owner = found->second.owner;
-        if (!owner || members_[*owner].generation < members_[i].generation) owner = i;
+        if (!owner || is_older(members_[*owner].generation, members_[i].generation)) owner = i;
       }
     }
   }

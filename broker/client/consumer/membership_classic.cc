@@ -118,8 +118,9 @@ class ClassicMember {
 
     // If this member has missed a generation, its partitions may have had other owners in it. A
     // group without a leader uses the consumer protocol, and its coordinator handles this case.
-    const bool missed_generation =
-        !joined.leader.empty() && joined.generation_id > last_joined_ + 1;
+    const std::int64_t next_generation = last_joined_ % INT32_MAX + 1;
+    const bool missed_generation = !joined.leader.empty() && joined.generation_id != last_joined_ &&
+                                   joined.generation_id != next_generation;
     last_joined_ = joined.generation_id;
     const PartitionSet claimed = member_.owned;
     if (missed_generation && !claimed.empty()) TRY(member_.lose_everything());

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/catalog/counters.h"
 #include "broker/client/consumer/fetched.h"
 
 namespace faultline::client {
@@ -13,7 +14,10 @@ using protocol::ErrorCode;
 
 constexpr std::size_t unpacked_batch_bytes_max = 128 << 20;
 
-std::int32_t share_epoch_after(std::int32_t epoch) { return epoch == INT32_MAX ? 1 : epoch + 1; }
+std::int32_t share_epoch_after(std::int32_t epoch) {
+  if (epoch == protocol::opening_share_epoch) return first_value(counters::session_epoch, 1);
+  return epoch == INT32_MAX ? 1 : epoch + 1;
+}
 
 // Joins adjacent offsets, so that a batch has either one type or one for each offset.
 void join_acknowledgement(std::vector<AcknowledgementBatch>& batches,

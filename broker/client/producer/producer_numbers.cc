@@ -2,6 +2,7 @@
 // keeps the number across all retries, so that brokers recognise duplicates (KIP-98). A new epoch
 // begins after a gap in the numbers (KIP-360).
 #include "base/sequence.h"
+#include "broker/catalog/counters.h"
 #include "broker/client/producer/producer.h"
 #include "broker/protocol/messages/init_producer_id.h"
 
@@ -15,7 +16,9 @@ bool Producer::can_number(Queue& queue) {
     queue.numbering = transaction_->epoch;
   if (queue.numbering.has_value()) return true;
   if (producer_id_.has_value()) {
-    queue.numbering = BatchNumber{*producer_id_, /*producer_epoch=*/0, /*base_sequence=*/0};
+    queue.numbering =
+        BatchNumber{*producer_id_, first_value<std::int16_t>(counters::producer_epoch, 0),
+                    first_value(counters::sequence, 0)};
     return true;
   }
   if (!std::exchange(asking_producer_id_, true))

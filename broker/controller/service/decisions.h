@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/controller/service/controller_service.h"
+#include "broker/controller/service/trace_points.h"
 
 namespace faultline::control {
 
@@ -19,8 +20,11 @@ auto ControllerService::decided(Time deadline, Decide&& decide, Refuse&& refuse,
   if (!active())
     return refuse(ApiError(ErrorCode::not_controller, "this node is not the active controller"));
   auto response = decide(controller_);
-  const Outcome<> committed = commit(deadline, needs(response));
+  emit_event(env_.trace, RequestDecided{controller_.image().applied()});
+  const Knowledge needed = needs(response);
+  const Outcome<> committed = commit(deadline, needed);
   if (!committed) return refuse(committed.error());
+  emit_event(env_.trace, DecisionAnswered{needed == Knowledge::current});
   if constexpr (requires { response.metadata_applied; })
     response.metadata_applied = log_.image().applied();
   return response;

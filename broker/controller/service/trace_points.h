@@ -17,6 +17,24 @@ struct HeartbeatAccepted {
                                      EventField("epoch", &HeartbeatAccepted::broker_epoch)};
 };
 
+/// The calling fiber has decided on a request.
+struct RequestDecided {
+  std::int64_t decided = 0;  // The number of metadata records that its answer rests on.
+
+  static constexpr TracePoint point{"control.decided", TraceLevel::debug};
+  static constexpr std::tuple<EventField<RequestDecided, std::int64_t>> fields{
+      EventField("decided", &RequestDecided::decided)};
+};
+
+/// That fiber answers with its decision.
+struct DecisionAnswered {
+  bool is_current = false;  // Whether the answer claims that no other controller has decided more.
+
+  static constexpr TracePoint point{"control.answered", TraceLevel::debug};
+  static constexpr std::tuple<EventField<DecisionAnswered, bool>> fields{
+      EventField("current", &DecisionAnswered::is_current)};
+};
+
 struct SessionExpired {
   std::int32_t broker = 0;
 

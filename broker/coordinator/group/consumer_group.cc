@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/sequence.h"
 #include "broker/config/group_config.h"
 #include "broker/coordinator/group/consumer_group.h"
 #include "broker/coordinator/group/memory.h"
@@ -163,8 +164,17 @@ void ConsumerGroup::hold(ConsumerMember& member, Holding holding) {
 /// Returns whether the member's epoch, state or partitions have changed.
 bool ConsumerGroup::reconcile(GroupContext& context, ConsumerMember& member,
                               std::int32_t known_epoch, const std::optional<Partitions>& reported) {
+  // The target may be older than the subscription, and a member that is revoking takes no new
+  // target. It must lose the topics that it has left all the same (KAFKA-19431).
+  const bool may_have_left = group_.epoch != target_epoch_ || !member.holding.revoking.empty();
+  const auto has_left = [&](const TopicIdPartition& partition) {
+    const metadata::TopicImage* topic = context.step.image.topic(partition.topic_id);
+    return topic != nullptr && subscriptions_.excludes(member.subscription->first, topic->name);
+  };
   std::optional<Holding> next =
-      ownership_.next(member.holding, member.target, target_epoch_, reported);
+      may_have_left ? ownership_.next_without(has_left, member.holding, member.target,
+                                              target_epoch_, reported)
+                    : ownership_.next(member.holding, member.target, target_epoch_, reported);
   if (!next) return false;
   next->previous_epoch = known_epoch;
   member.must_act_by =
@@ -191,10 +201,12 @@ Outcome<> ConsumerGroup::check_commit(const Claim& claim, const Partitions& part
   if (!as_generation && !knows_epochs) return ApiError(ErrorCode::unsupported_version);
 
   const auto owned_then = [&](const TopicIdPartition& partition) {
-    return member.holding.owned_since(partition).value_or(INT32_MAX) <= claim.generation;
+    const std::optional<std::int32_t> since = member.holding.owned_since(partition);
+    return since && (*since == claim.generation || wrapping_precedes(*since, claim.generation));
   };
   if (claim.generation == member.holding.epoch) return {};
-  if (claim.generation < member.holding.epoch &&
+  if (claim.generation >= 0 && member.holding.epoch > 0 &&
+      wrapping_precedes(claim.generation, member.holding.epoch) &&
       std::all_of(partitions.begin(), partitions.end(), owned_then))
     return {};
   return ApiError(as_generation ? ErrorCode::illegal_generation : ErrorCode::stale_member_epoch);

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/catalog/counters.h"
 #include "broker/config/broker_config.h"
 #include "broker/coordinator/group/deferred_responses.h"
 #include "broker/coordinator/group/records.h"
@@ -94,7 +95,10 @@ struct GroupContext {
 };
 
 /// Returns the epoch or generation that follows `epoch`. It wraps around to 1.
-constexpr std::int32_t next_epoch(std::int32_t epoch) { return epoch == INT32_MAX ? 1 : epoch + 1; }
+inline std::int32_t next_epoch(std::int32_t epoch) {
+  if (epoch == 0) return first_value(counters::group_epoch, 1);
+  return epoch == INT32_MAX ? 1 : epoch + 1;
+}
 
 template <class Response>
 Response error_response(ErrorCode code) {

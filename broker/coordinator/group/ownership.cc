@@ -95,4 +95,19 @@ std::optional<Holding> Ownership::next(const Holding& holding, const Partitions&
   return next;
 }
 
+std::optional<Holding> Ownership::next_without(
+    const std::function<bool(const TopicIdPartition&)>& unwanted, const Holding& holding,
+    Partitions target, std::int32_t target_epoch, const std::optional<Partitions>& reported) const {
+  Holding less = holding;
+  for (const auto& grant : holding.assigned) {
+    if (!unwanted(grant.first)) continue;
+    less.revoking.insert(less.assigned.extract(grant.first));
+    less.state = MemberState::revoking;
+  }
+  std::erase_if(target, unwanted);
+
+  if (std::optional<Holding> further = next(less, target, target_epoch, reported)) return further;
+  return less == holding ? std::nullopt : std::optional(less);
+}
+
 }  // namespace faultline::group

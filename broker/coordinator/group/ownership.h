@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -78,6 +79,12 @@ class Ownership {
   std::optional<Holding> next(const Holding& holding, const Partitions& target,
                               std::int32_t target_epoch,
                               const std::optional<Partitions>& reported) const;
+  /// Like next(), but the member begins to revoke the `unwanted` partitions at once, and gets none
+  /// of them from `target`.
+  std::optional<Holding> next_without(const std::function<bool(const TopicIdPartition&)>& unwanted,
+                                      const Holding& holding, Partitions target,
+                                      std::int32_t target_epoch,
+                                      const std::optional<Partitions>& reported) const;
 
  private:
   std::set<TopicIdPartition> owned_;

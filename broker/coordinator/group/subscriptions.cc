@@ -207,6 +207,13 @@ std::set<std::string> Subscriptions::topics() const {
   return topics;
 }
 
+bool Subscriptions::excludes(const Subscription& subscription, const std::string& topic) const {
+  if (std::ranges::binary_search(subscription.topics, topic)) return false;
+  if (subscription.pattern.empty()) return true;
+  const std::optional<PatternValue>& matched = patterns_.at(subscription.pattern).matched;
+  return matched && !std::ranges::binary_search(matched->topics, topic);
+}
+
 std::size_t Subscriptions::repeated_bytes() const {
   std::size_t bytes = 0;
   for (const auto& [subscription, use] : entries_)

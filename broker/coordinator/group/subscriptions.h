@@ -65,6 +65,9 @@ class Subscriptions {
   /// if the distinct subscriptions have too many topics in total.
   Outcome<NumberedTopics> number(const metadata::ClusterImage& image);
   std::set<std::string> topics() const;
+  /// Returns whether the subscription certainly lacks `topic`. That is not known while its pattern
+  /// is matched for the first time.
+  bool excludes(const Subscription& subscription, const std::string& topic) const;
   void add_records(const std::string& group_id, std::vector<Record>& records) const;
   std::size_t bytes() const { return bytes_; }
   /// Returns the additional memory that would be needed if each member had its own copy of its

@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "broker/catalog/bugs.h"
+#include "broker/catalog/counters.h"
 #include "broker/catalog/probes.h"
 #include "broker/coordinator/transaction/transaction_machine.h"
 #include "broker/metadata/topic_name.h"
@@ -69,7 +70,8 @@ Outcome<Producer> TransactionMachine::init(Step& step, const std::string& id,
   }
 
   const bool needs_id = next.producer == Producer() || next.producer.epoch == exhausted_epoch;
-  const Producer producer = needs_id ? Producer{fresh.value(), 0} : next.producer;
+  const auto first_epoch = first_value<std::int16_t>(counters::transaction_epoch, 0);
+  const Producer producer = needs_id ? Producer{fresh.value(), first_epoch} : next.producer;
   write(step, id,
         {.producer = producer, .previous = expected, .timeout_ms = timeout_ms, .partitions = {}});
   return producer;

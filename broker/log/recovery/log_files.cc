@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/catalog/counters.h"
 #include "broker/log/checkpoint/producer_checkpoint.h"
 #include "broker/log/segment/segment.h"
 #include "runtime/small_files.h"
@@ -56,7 +57,8 @@ Result<> read_checkpoint(Disk& disk, DiskTimeout timeout, const std::string& dir
     if (checkpoint) return {};
   }
 
-  std::int64_t start = files.segments.empty() ? 0 : files.segments.front().base_offset;
+  std::int64_t start = files.segments.empty() ? first_value<std::int64_t>(counters::offset, 0)
+                                              : files.segments.front().base_offset;
   if (known) start = std::max(start, known->log_start);
   // The log may have acknowledged records before their sync.
   files.checkpoint = {.log_start = start,

@@ -3,28 +3,18 @@
 #include "base/sequence.h"
 
 namespace faultline::replication {
-namespace {
-
-// Sequence numbers wrap around, so the shorter distance between two numbers decides their order.
-bool sequence_precedes(std::int32_t earlier, std::int32_t later) {
-  const std::uint32_t distance =
-      (static_cast<std::uint32_t>(later) - static_cast<std::uint32_t>(earlier)) & INT32_MAX;
-  return distance != 0 && distance <= INT32_MAX / 2;
-}
-
-}  // namespace
 
 void RefusedBatches::refused(const ProducerStream& stream, SequenceRange batch) {
   const auto found = streams_.try_emplace(stream, Entry{batch}).first;
   Entry& entry = found->second;
-  if (!sequence_precedes(entry.missing.first, batch.first)) {
+  if (!wrapping_precedes(entry.missing.first, batch.first)) {
     entry.missing.first = batch.first;
     entry.is_presumed = false;
   }
-  if (sequence_precedes(entry.missing.last, batch.last)) entry.missing.last = batch.last;
+  if (wrapping_precedes(entry.missing.last, batch.last)) entry.missing.last = batch.last;
 
   // The client is still sending an earlier batch, so it has not abandoned the deferred batch.
-  if (entry.oldest_deferred && sequence_precedes(batch.first, entry.oldest_deferred->sequence))
+  if (entry.oldest_deferred && wrapping_precedes(batch.first, entry.oldest_deferred->sequence))
     entry.oldest_deferred.reset();
 
   by_turn_.erase(entry.turn);
@@ -43,8 +33,8 @@ void RefusedBatches::stored(const ProducerStream& stream, std::int32_t last_sequ
   const auto found = streams_.find(stream);
   if (found == streams_.end()) return;
   Entry& entry = found->second;
-  if (!sequence_precedes(last_sequence, entry.missing.last)) return forget(found);
-  if (sequence_precedes(last_sequence, entry.missing.first)) return;
+  if (!wrapping_precedes(last_sequence, entry.missing.last)) return forget(found);
+  if (wrapping_precedes(last_sequence, entry.missing.first)) return;
 
   entry.missing.first = sequence_after(last_sequence, 1);
   entry.oldest_deferred.reset();
@@ -62,7 +52,7 @@ void RefusedBatches::rename(const ProducerStream& from, const ProducerStream& to
 bool RefusedBatches::defers(const ProducerStream& stream, std::int32_t first_sequence, Time now) {
   const auto found = streams_.find(stream);
   if (found == streams_.end()) return false;
-  if (!sequence_precedes(found->second.missing.first, first_sequence)) return false;
+  if (!wrapping_precedes(found->second.missing.first, first_sequence)) return false;
 
   // The client may have abandoned the refused batch. So deferring ends when the client has retried
   // the oldest deferred batch for long enough.
@@ -76,7 +66,7 @@ bool RefusedBatches::defers(const ProducerStream& stream, std::int32_t first_seq
   }
 
   // The client may have given up the oldest deferred batch too.
-  const bool is_oldest = !oldest || sequence_precedes(first_sequence, oldest->sequence);
+  const bool is_oldest = !oldest || wrapping_precedes(first_sequence, oldest->sequence);
   if (is_oldest || now - oldest->last_seen >= abandoned_after)
     oldest = Deferred{first_sequence, now, now};
   return true;

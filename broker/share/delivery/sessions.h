@@ -17,6 +17,7 @@
 
 #include "base/time.h"
 #include "base/topic_partition.h"
+#include "broker/catalog/counters.h"
 #include "broker/protocol/outcome.h"
 #include "broker/share/delivery/member_id.h"
 
@@ -43,7 +44,7 @@ struct Session {
   /// Member ids are no secret, and the end of a session affects records of any topic.
   std::string principal;
   std::uint64_t connection = 0;
-  std::int32_t next_epoch = 1;
+  std::int32_t next_epoch = first_value(counters::session_epoch, 1);
   std::map<TopicIdPartition, Entry> partitions{};
   std::uint64_t fetches = 0;  // Only the latest fetch may acquire records.
   bool has_ended = false;

@@ -1,5 +1,7 @@
 #include "checkers/invariants/shares/store_watch.h"
 
+#include "base/sequence.h"
+
 namespace faultline::checkers {
 namespace {
 
@@ -39,7 +41,7 @@ std::vector<Finding> StoreWatch::observe(const StoreStep& step) {
         "the offsets are changed while the group has members");
 
   for (const auto& [partition, state] : states_) {
-    highest_state_epoch_ = std::max(highest_state_epoch_, state.state_epoch);
+    if (is_unused(state.state_epoch)) highest_state_epoch_ = state.state_epoch;
     const bool may_go = resets && step.requested.empty();
     if (may_go || step.after.contains(partition) || step.subject_of(partition).empty()) continue;
     add(findings, {anomaly::share_store_differs, "gone"}, {}, "the stored state is gone");
@@ -96,11 +98,15 @@ StoredShare StoreWatch::expected_state(const StoreStep& step, const TopicIdParti
 
   if (!is_new) return state;
   state.state_epoch = step.after.at(partition).state_epoch;
-  if (state.state_epoch <= highest_state_epoch_)
+  if (!is_unused(state.state_epoch))
     add(findings, {anomaly::share_stale_epoch, "reused"}, {},
         "a new state gets state epoch {}, although the group has had {}", state.state_epoch,
         highest_state_epoch_);
   return state;
+}
+
+bool StoreWatch::is_unused(std::int32_t state_epoch) const {
+  return highest_state_epoch_ < 0 || wrapping_precedes(highest_state_epoch_, state_epoch);
 }
 
 }  // namespace faultline::checkers

@@ -42,6 +42,7 @@ class StoreWatch {
   const StoredShares& states() const { return states_; }
 
  private:
+  bool is_unused(std::int32_t state_epoch) const;
   StoredShare expected_state(const StoreStep& step, const TopicIdPartition& partition,
                              std::vector<Finding>& findings) const;
 

@@ -163,7 +163,10 @@ std::optional<std::int64_t> LogErasureMonitor::first_unexplained(sim::NodeId nod
   if (!file) return std::nullopt;
   std::vector<BatchHeader> batches =
       intact_batches(*file, run_.world.file_state(node, path)->flipped_bytes).headers;
-  if (batches.empty() || has_damaged_offset(path, batches)) return std::nullopt;
+  if (batches.empty()) return std::nullopt;
+  if (run_.skips(has_damaged_offset(path, batches),
+                 "erasures of a single batch with a damaged offset, because it is not intact"))
+    return std::nullopt;
 
   const std::string_view folder = parent_path(path);
   const std::int64_t log_start = log_start_of(node, folder);
@@ -190,7 +193,8 @@ std::optional<std::int64_t> LogErasureMonitor::first_unexplained(sim::NodeId nod
       const IntactBatches intact = intact_batches(content);
       const bool is_earlier = segment && begin < batches.front().base_offset;
       const sim::FileState state = run_.world.file_state(node, other).value_or(sim::FileState());
-      if (is_earlier && (intact.bytes < content.size() || !state.flipped_bytes.empty()))
+      if (run_.skips(is_earlier && (intact.bytes < content.size() || !state.flipped_bytes.empty()),
+                     "erasures after a damaged segment, because a log ends at its first damage"))
         return std::nullopt;
       if (intact.headers.empty()) continue;
       begin = intact.headers.front().base_offset;

@@ -63,6 +63,7 @@ class ClusterDeployment final : public KafkaDeployment {
 
     state_.share_listener = &share_listener;
     state_.led_epochs.emplace();
+    state_.running_servers = [this] { return running_servers(hosts_); };
     world_.on_event([this](const sim::TraceEvent& traced) {
       log_trace_event(state_, traced);
       if (const auto batch = event_in<BatchOutOfOrder>(traced)) check_refusal(traced.node, *batch);
@@ -75,7 +76,7 @@ class ClusterDeployment final : public KafkaDeployment {
       if (traced.point != nullptr) check_retention(traced);
     });
 
-    if (spec_.checks.invariants) {
+    if (state_.has_invariants) {
       world_.on_points({&ProducersExpired::point}, [this](const sim::TraceEvent& traced) {
         // No producer can have been idle for longer than the run, unless a clock is fast.
         const ProducersExpired expiry = *event_in<ProducersExpired>(traced);
@@ -86,8 +87,13 @@ class ClusterDeployment final : public KafkaDeployment {
         hosts_.at(traced.node.value())->take(traced);
       });
       world_.on_points(
-          {&WatermarkMoved::point, &LogCheckpointed::point, &MemberProposed::point},
+          {&WatermarkMoved::point, &LogCheckpointed::point, &MemberProposed::point,
+           &BeganLeading::point, &CutFinished::point, &OffsetAnswered::point},
           [this](const sim::TraceEvent& traced) {
+            if (const auto began = event_in<BeganLeading>(traced)) check_soon(began->partition);
+            if (const auto cut = event_in<CutFinished>(traced)) check_soon(cut->partition);
+            if (const auto answer = event_in<OffsetAnswered>(traced))
+              check_deletion(traced.node, *answer);
             if (const auto moved = event_in<WatermarkMoved>(traced)) {
               std::int64_t& highest = state_.highest_watermarks[std::string(moved->directory)];
               highest = std::max(highest, moved->watermark);
@@ -100,7 +106,8 @@ class ClusterDeployment final : public KafkaDeployment {
             }
           });
     }
-    if (spec_.checks.invariants || is_broker_suspected()) {
+    // Kafka does not defer the batch after a refused one.
+    if ((state_.has_invariants || is_broker_suspected()) && !is_like_kafka(run_.scenario)) {
       world_.on_points({&BatchRefused::point, &BatchOutOfOrder::point},
                        [this](const sim::TraceEvent& traced) { check_order(traced); });
     }
@@ -185,6 +192,7 @@ class ClusterDeployment final : public KafkaDeployment {
     run_.events.add_phase(audit_phase, "the audit: all servers lose power once more");
     if (!state_.checks_invariants()) return;
     check_producers();
+    if (is_like_kafka(run_.scenario)) return;  // Kafka does not survive that power loss.
 
     std::uint64_t starts = 0;
     cluster_monitor_.before_power_loss(running_servers(hosts_));
@@ -326,7 +334,7 @@ class ClusterDeployment final : public KafkaDeployment {
       const sim::NodeId node =
           world_.add_node(host.name(), host.hosts(), [&host](Env& env) { host.run(env); });
       host.set_node(node);
-      if (spec_.checks.invariants) erasures_.watch(node);
+      if (state_.has_invariants) erasures_.watch(node);
       state_.recorder.names().nodes[host.node_id()] = host.name();
     }
   }
@@ -379,8 +387,7 @@ class ClusterDeployment final : public KafkaDeployment {
   }
 
   bool is_broker_suspected() const {
-    return !spec_.programs.empty() && spec_.programs.front().suspect == Suspect::broker &&
-           !is_like_kafka(run_.scenario);
+    return !spec_.programs.empty() && spec_.programs.front().suspect == Suspect::broker;
   }
 
   void check_order(const sim::TraceEvent& traced) {
@@ -396,7 +403,7 @@ class ClusterDeployment final : public KafkaDeployment {
     std::optional<checkers::Finding> gap =
         refusals_.check(process, *host.broker(), *batch, world_.now());
     if (!gap) return;
-    if (spec_.checks.invariants) return state_.report({*std::move(gap)});
+    if (state_.has_invariants) return state_.report({*std::move(gap)});
     if (!gap_in_program_ && std::ranges::count(run_.scenario.tolerate, gap->anomaly) == 0)
       gap_in_program_ = std::move(gap);
   }
@@ -407,6 +414,16 @@ class ClusterDeployment final : public KafkaDeployment {
     if (!at_work_ || !state_.checks_invariants()) return;
     if (moved_.empty()) world_.schedule(world_.now(), [this] { check_changed_logs(); });
     moved_.emplace(directory);
+  }
+
+  void check_deletion(sim::NodeId node, const OffsetAnswered& answer) {
+    if (answer.claim != OffsetAnswered::deleted) return;
+    const auto found = broker_on(node)->replicas().partition(answer.topic, answer.partition);
+    if (!found) return;
+    // The name may be that of a recreated topic by now, whose log starts earlier.
+    std::int64_t& start = state_.confirmed_starts[(*found)->id()];
+    start = std::max(start, std::min(answer.end, (*found)->log_start_offset()));
+    check_soon((*found)->name());
   }
 
   void check_changed_logs() {

@@ -19,11 +19,6 @@ constexpr checkers::RuleSet linearized_operations{
 constexpr Duration end_read_pause = 300ms;
 constexpr Duration end_read_pause_like_kafka = 1500ms;
 
-bool loses_page_cache(FaultKind kind) {
-  return kind == FaultKind::power_loss || kind == FaultKind::wipe ||
-         (kind >= FaultKind::sync_error && kind <= FaultKind::lying_flush);
-}
-
 }  // namespace
 
 bool may_lose_committed(const RunState& state, const std::string& topic) {
@@ -33,9 +28,9 @@ bool may_lose_committed(const RunState& state, const std::string& topic) {
   // A topic that is made again begins at offset 0, and ListOffsets does not say which it means.
   if (any_admin_does(scenario, AdminAction::recreate_topic) && !metadata::is_internal_topic(topic))
     return true;
+  if (!state.syncs(topic) && !state.disks_keep_written) return true;
   return std::ranges::any_of(scenario.faults, [&](const FaultSpec& fault) {
-    return endangers_data(scenario, fault.kind, fault) ||
-           (!state.syncs(topic) && loses_page_cache(fault.kind));
+    return endangers_data(scenario, fault.kind, fault);
   });
 }
 

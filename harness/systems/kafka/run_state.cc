@@ -4,9 +4,12 @@
 #include <utility>
 
 #include "harness/systems/kafka/cluster/cluster_plan.h"
+#include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
+#include "harness/systems/kafka/monitors/commit_monitor.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/server_settings.h"
+#include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/old_versions.h"
 #include "harness/systems/kafka/workloads/payload.h"
@@ -28,8 +31,16 @@ RunState::RunState(Run& of_run)
       seed(run.seed),
       world(run.world),
       restores_leaders(restores_preferred_leaders(scenario)),
+      disks_keep_durable(disks_keep_promises(scenario)),
+      disks_keep_written(!may_lose_unsynced(scenario)),
+      has_invariants(spec.checks.invariants && (disks_keep_written || !is_like_kafka(scenario))),
       seen_inside(scenario.tolerate, findings_spelled_out),
-      actions(spec.actions.size()) {}
+      actions(spec.actions.size()) {
+  // Conformance tests and real clients expect the usual first values.
+  if (spec.programs.empty() && !has_program_brokers(scenario) &&
+      std::ranges::none_of(spec.admins, has_conformance_tests))
+    run.begin_counters_near_limits();
+}
 
 checkers::PartitionIndex RunState::history_partition(const TopicPartition& partition) {
   if (remade.any()) return recorder.partition(remade.subject(partition));
@@ -104,7 +115,9 @@ bool RunState::has_lost_cluster() const {
 // run for a finding of the final audit.
 void RunState::report(std::vector<checkers::Finding> findings) {
   if (findings.empty() || run.is_beyond_fault_model()) return;
-  if (has_lost_cluster()) {
+  if (run.skips(has_lost_cluster(),
+                "findings after the wipe of a sole broker, because its new cluster uses all "
+                "numbers again")) {
     std::erase_if(findings, [](const checkers::Finding& finding) {
       return finding.anomaly != checkers::anomaly::acknowledged_not_durable;
     });
@@ -193,6 +206,14 @@ bool RunState::syncs(const std::string& topic) const {
   const auto made = made_topics.find(topic);
   return harness::syncs(scenario, topic) &&
          (made == made_topics.end() || !made->second.contains("flush.messages"));
+}
+
+bool RunState::keeps_acknowledged(const std::string& topic) const {
+  return disks_keep_durable && (syncs(topic) || (disks_keep_written && !auditing));
+}
+
+bool RunState::keeps_committed(const std::string& topic) const {
+  return keeps_acknowledged(topic) && !allows_unclean_election(topic);
 }
 
 std::int32_t RunState::min_insync_replicas(const std::string& topic) const {

@@ -56,6 +56,7 @@ struct AdminTally {
   std::string last_error{};
 };
 
+struct RunningServer;
 struct ServedLog;
 struct ShareHandovers;
 struct ShareListener;
@@ -67,7 +68,7 @@ struct RunState final : ClientHistory {
 
   Time now() const override { return world.now(); }
   /// The invariants of the servers need not hold beyond the fault model.
-  bool checks_invariants() const { return spec.checks.invariants && !run.is_beyond_fault_model(); }
+  bool checks_invariants() const { return has_invariants && !run.is_beyond_fault_model(); }
   /// Returns the request timeout of admin clients and of the harness's built-in clients. It has
   /// room for eight round trips, because a request may need a connection, a login and a
   /// replication.
@@ -121,6 +122,11 @@ struct RunState final : ClientHistory {
                                            Duration request_timeout) const;
   /// Returns whether the topic syncs records before it acknowledges them.
   bool syncs(const std::string& topic) const;
+  /// Returns whether no fault of the run can take an acknowledged record from a replica of the
+  /// topic.
+  bool keeps_acknowledged(const std::string& topic) const;
+  /// Returns whether no election can lose a committed record of the topic either.
+  bool keeps_committed(const std::string& topic) const;
   std::int32_t min_insync_replicas(const std::string& topic) const;
   bool allows_unclean_election(const std::string& topic) const;
   /// Returns the acknowledged records of a partition, by offset.
@@ -146,7 +152,14 @@ struct RunState final : ClientHistory {
   const KafkaSpec& spec;
   const std::uint64_t seed;
   sim::World& world;
-  const bool restores_leaders;  // See restores_preferred_leaders().
+  const bool restores_leaders;    // See restores_preferred_leaders().
+  const bool disks_keep_durable;  // See disks_keep_promises().
+  const bool disks_keep_written;  // See may_lose_unsynced().
+  /// Kafka syncs nothing. So a broker that is like it has them only if no fault loses unsynced
+  /// data.
+  const bool has_invariants;
+  /// This function is empty unless the brokers are simulated.
+  std::function<std::vector<RunningServer>()> running_servers;
   /// Returns the id of the topic with this name, once only one incarnation can accept writes.
   std::function<std::optional<Uuid>(const std::string& topic)> sole_topic;
   std::function<Stability()> stability;
@@ -167,6 +180,8 @@ struct RunState final : ClientHistory {
   std::map<std::int64_t, std::int32_t> record_bytes;
   /// A response confirmed deletion up to this offset, so records below it must not be read again.
   std::map<TopicPartition, std::int64_t> gone_below;
+  /// As above, from the moment at which a broker gives that response.
+  std::map<TopicIdPartition, std::int64_t> confirmed_starts;
   /// The settings of the topics that clients have made during the run, by topic. topic_values()
   /// looks here first.
   std::map<std::string, std::map<std::string, std::string>, std::less<>> made_topics;

@@ -109,7 +109,10 @@ void ErasureMonitor::check_quorum(sim::NodeId node, const sim::Erasure& erasure)
   });
   if (lost == before.end()) return;
   const bool is_end = after.empty() || after.back().index < lost->index;
-  if (is_end && path == "quorum/log" && opened_.contains(node)) return;
+  if (run_.skips(is_end && path == "quorum/log" && opened_.contains(node),
+                 "erasures at the end of a running quorum's log, because the rules of commits "
+                 "check those"))
+    return;
   // A crash between the installation of a snapshot and the reset of the log leaves entries that
   // contradict the snapshot. The next start finishes the reset.
   const auto shared = std::ranges::find(before, covered.index, &raft::Position::index);

@@ -6,6 +6,7 @@
 #include "harness/systems/zookeeper/worker.h"
 #include "zookeeper/protocol/path.h"
 #include "zookeeper/tree/members.h"
+#include "zookeeper/tree/transaction.h"
 
 namespace faultline::harness::zk {
 namespace {
@@ -32,7 +33,7 @@ std::optional<ZnodeOutput> output_of(const Response& response) {
   }
   const bool has_version = response.code == OpCode::get_data || response.code == OpCode::set_data;
   return ZnodeOutput{.data = value_in(response.data),
-                     .version = has_version ? response.stat.version : -1};
+                     .version = has_version ? writes_of(response.stat.version) : -1};
 }
 
 std::string account_path(linearizability::Key key) { return "/account-" + std::to_string(key); }
@@ -65,8 +66,8 @@ Result<> Worker::use_register() {
     default: operation.code = OpCode::remove;
   }
 
-  const std::size_t index =
-      state_.registers.invoke({kind, operation.path, value_in(operation.data), operation.version});
+  const std::size_t index = state_.registers.invoke(
+      {kind, operation.path, value_in(operation.data), writes_of(operation.version)});
   session_.count_as(index);
   // If the connection ends between the sync and the read, the read may be sent alone on the next
   // connection. This is safe, because the reconnection also goes through the log.
@@ -89,7 +90,8 @@ Result<> Worker::use_register() {
                           (kind == Kind::remove && response->error == ErrorCode::ok);
   if (is_missing) versions_.erase(operation.path);
   if (!is_missing && response->error != ErrorCode::bad_version)
-    versions_[operation.path] = response->stat.version;
+    versions_[operation.path] =
+        kind == Kind::create ? zookeeper::first_version() : response->stat.version;
   done();
   return {};
 }

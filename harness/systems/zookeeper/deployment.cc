@@ -221,7 +221,7 @@ class EnsembleDeployment final : public Deployment {
       const zookeeper::Members members = replica.state().configuration().members;
       if (hosts_.size() > 1 && !has_voters_of(replica.core(), members))
         return host.name() + " has other voters than the configuration says";
-      if (replica.state().zxid < std::ssize(state_.history.transactions))
+      if (replica.state().zxid < state_.newest_zxid())
         return host.name() + " lacks committed transactions";
       if (replica.core().durable_index() < replica.core().commit_index())
         return host.name() + " has not written its log";

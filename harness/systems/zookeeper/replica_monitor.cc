@@ -58,8 +58,9 @@ coordination::DerivedTree derived_from(const zookeeper::DataTree& tree) {
   coordination::DerivedTree derived;
   tree.for_each([&](const std::string& path, const zookeeper::Znode& node) {
     const zookeeper::Stat stat = node.stat();
-    derived[path] = {stat.czxid,   stat.mzxid,    stat.pzxid,
-                     stat.version, stat.cversion, stat.num_children};
+    derived[path] = {stat.czxid,    stat.mzxid,
+                     stat.pzxid,    stat.czxid == 0 ? stat.version : writes_of(stat.version),
+                     stat.cversion, stat.num_children};
   });
   for (const auto& [owner, paths] : tree.ephemerals()) {
     for (const std::string_view path : paths) derived[std::string(path)].owner = owner;
@@ -104,7 +105,7 @@ void ReplicaMonitor::check_fence(const std::string& server, const zookeeper::Com
 }
 
 void ReplicaMonitor::check_model(const std::string& server, const zookeeper::State& replica) {
-  if (!model_ || has_reported_ || replica.zxid != std::ssize(state_.history.transactions)) return;
+  if (!model_ || has_reported_ || replica.zxid != state_.newest_zxid()) return;
   state_.run.count(rebuilt_trees);
   if (auto finding = model_->compare(server, derived_from(replica.tree))) {
     state_.run.report(*std::move(finding));
@@ -115,8 +116,10 @@ void ReplicaMonitor::check_model(const std::string& server, const zookeeper::Sta
 void ReplicaMonitor::applied(const std::string& server, const zookeeper::State& replica,
                              const zookeeper::Command& command, const zookeeper::Outcome& outcome) {
   using Kind = zookeeper::Command::Kind;
-  // Outside the fault model, several transactions may have the same zxid.
-  if (state_.run.is_beyond_fault_model()) return;
+  if (state_.run.skips(
+          state_.run.is_beyond_fault_model(),
+          "transactions beyond the fault model, because several may have the same zxid"))
+    return;
   check_fence(server, command, outcome);
   if (outcome.is_ignored || command.kind == Kind::barrier ||
       outcome.reply.code == zookeeper::OpCode::sync)
@@ -136,11 +139,11 @@ void ReplicaMonitor::applied(const std::string& server, const zookeeper::State& 
                                         .ended = outcome.ends_session ? outcome.session : 0,
                                         .is_expiry = command.kind == Kind::expire};
   std::vector<coordination::Transaction>& transactions = state_.history.transactions;
-  if (replica.zxid > std::ssize(transactions)) {
+  if (replica.zxid > state_.newest_zxid()) {
     if (state_.run.events.has_listener()) tell(transaction, outcome, command.kind == Kind::open);
     if (model_) model_->apply(transaction);
     transactions.push_back(std::move(transaction));
-  } else if (const auto& first = transactions[static_cast<std::size_t>(replica.zxid - 1)];
+  } else if (const auto& first = transactions.rbegin()[state_.newest_zxid() - replica.zxid];
              first.changes != transaction.changes || first.ended != transaction.ended) {
     report(server, replica.zxid, "another transaction than the first server that applied it");
   }

@@ -5,8 +5,30 @@
 
 #include "checkers/coordination/check.h"
 #include "harness/run/operation_service.h"
+#include "harness/systems/zookeeper/program_servers.h"
+#include "zookeeper/catalog/counters.h"
+#include "zookeeper/tree/transaction.h"
 
 namespace faultline::harness::zk {
+
+RunState::RunState(Run& its_run)
+    : run(its_run), spec(zookeeper_spec_of(run.scenario)), registers(run), multis(run) {
+  // Scripts expect the usual first values, and a server that is a program has them.
+  if (!has_workload(spec, Workload::script) && !has_program_servers(run.scenario))
+    run.begin_counters_near_limits();
+}
+
+coordination::Zxid RunState::newest_zxid() const {
+  return first_value<coordination::Zxid>(counters::zxid, 0) + std::ssize(history.transactions);
+}
+
+std::int32_t writes_of(std::int32_t version) {
+  const std::int32_t first = zookeeper::first_version();
+  if (version == zookeeper::any_version) return version;
+  const std::uint32_t skipped = first < 0 && version >= 0 ? 1 : 0;
+  return static_cast<std::int32_t>(static_cast<std::uint32_t>(version) -
+                                   static_cast<std::uint32_t>(first) - skipped);
+}
 
 // A wait for a connection counts as a failed request of each kind that its client makes.
 void RunState::report_service() {

@@ -30,8 +30,10 @@ inline constexpr std::string_view leader_elected = "quorum.elected";
 }  // namespace event
 
 struct RunState {
-  explicit RunState(Run& its_run)
-      : run(its_run), spec(zookeeper_spec_of(run.scenario)), registers(run), multis(run) {}
+  explicit RunState(Run& its_run);
+
+  /// Returns the zxid of the newest transaction that any simulated server has applied.
+  coordination::Zxid newest_zxid() const;
 
   Run& run;
   const ZooKeeperSpec& spec;
@@ -84,5 +86,9 @@ struct RunState {
     if (!log.leaders.empty()) run.result.observed_logs.push_back(std::move(log));
   }
 };
+
+/// Returns how often a znode with this data version was set, since the models count from 0. A
+/// version of -1 does not exist, and stays as it is.
+std::int32_t writes_of(std::int32_t version);
 
 }  // namespace faultline::harness::zk

@@ -129,6 +129,21 @@ TEST_CASE("a container is deleted after its last child, and a TTL znode after it
   CHECK(is_reaped("/c", 101));
 }
 
+TEST_CASE("a version skips -1, with which a conditional write would always succeed") {
+  Rig rig;
+  const SessionId session = rig.open();
+  REQUIRE(rig.write(session, create("/a")) == ErrorCode::ok);
+  Znode old = *rig.state.tree.find("/a");
+  old.version = old.aversion = -2;
+  rig.state.tree.exchange("/a", old);
+
+  REQUIRE(rig.write(session, set("/a", "x")) == ErrorCode::ok);
+  REQUIRE(rig.write(session, {.code = OpCode::set_acl, .path = "/a", .acl = open_acl()}) ==
+          ErrorCode::ok);
+  CHECK(rig.state.tree.find("/a")->version == 0);
+  CHECK(rig.state.tree.find("/a")->aversion == 0);
+}
+
 TEST_CASE("a data watch and a child watch fire once, each for its own events") {
   WatchTable table(1 << 20);
   table.add(1, "/a", watch::data);

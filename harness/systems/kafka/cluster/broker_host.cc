@@ -38,7 +38,7 @@ bool is_damage(const Error& error) { return error == Errc::corrupt || error == E
 
 void BrokerHost::set_node(sim::NodeId node) {
   node_ = node;
-  if (!state_.spec.checks.invariants) return;
+  if (!state_.has_invariants) return;
   durability_.emplace(state_.run, node,
                       [this](checkers::Finding finding) { state_.report({std::move(finding)}); });
   durability_->is_unplugged = [this](std::string_view path) {
@@ -143,7 +143,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
     if (broker.config().has_broker_role()) monitor_.check_all(incarnation_, broker);
   };
 
-  if (state_.spec.checks.invariants && config.has_broker_role()) {
+  if (state_.has_invariants && config.has_broker_role()) {
     watch.companion = [&](Broker& broker) -> Result<> {
       for (;;) {
         Result<> asked = look.wait(after(env.clock.now(), replay_interval));

@@ -130,7 +130,7 @@ void ClusterMonitor::check_one(const TopicPartition& partition,
   for (const RunningServer& server : servers) {
     if (!server.broker->config().has_broker_role()) continue;
     const auto found = server.broker->replicas().partition(topic->id, partition.partition);
-    if (!found || (*found)->being_cut()) continue;
+    if (!found || is_being_cut(state_, **found)) continue;
     logs.check_one(server.broker->node_id(), server.incarnation, *found);
     running.push_back({&server, *found});
   }
@@ -151,6 +151,7 @@ void ClusterMonitor::check_decisions(std::span<const RunningServer> servers) {
   state_.report(decisions_.check(servers));
   decided_.elected_uncleanly.insert(decisions_.elected_uncleanly().begin(),
                                     decisions_.elected_uncleanly().end());
+  decided_.has_gaps = decisions_.has_gaps();
 }
 
 void ClusterMonitor::check_views(const metadata::ClusterImage& image) {
@@ -210,7 +211,10 @@ void ClusterMonitor::check_broker(const RunningServer& server) {
 /// Checks that the broker's replicas have the leaders and settings that its metadata specifies.
 void ClusterMonitor::check_roles(Broker& broker) {
   const metadata::ClusterImage& image = broker.image();
-  if (broker.replicas().applied() != image.applied()) return;
+  if (state_.run.skips(
+          broker.replicas().applied() != image.applied(),
+          "roles of brokers that were carrying out new metadata, because they claim nothing yet"))
+    return;
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
     checkers::CarriedOut replica;
     replica.node = broker.node_id();
@@ -293,8 +297,10 @@ void ClusterMonitor::check_quorum(std::span<const RunningServer> servers) {
     // A node that has lost its directory counts as a different node.
     QuorumMark& before = quorum_[server.name + " " + to_string(server.broker->directory_id())];
     if (before.snapshot.incarnation != 0) {
-      // The node may have lost its log.
-      if (state_.damage.affected_quorum(server.broker->node_id())) before.durable_index = 0;
+      if (state_.run.skips(state_.damage.affected_quorum(server.broker->node_id()),
+                           "commit indexes of nodes with damaged quorum files, because they may "
+                           "have lost their logs"))
+        before.durable_index = 0;
       if (before.snapshot.incarnation != server.incarnation) forget_volatile(before);
       state_.report(rule_sets::quorum_steps,
                     checkers::check_quorum_progress(before.snapshot, nodes.back()));
@@ -341,16 +347,16 @@ void ClusterMonitor::check_partition(const TopicIdPartition& key,
   if (view == decided_.partitions.end() || topic == recovered.end()) return;
   const std::string& name = view->second.partition.partition->topic;
   const auto logs = topic->second.find(key.partition);
-  if (logs == topic->second.end() || !state_.syncs(name)) return;
+  if (logs == topic->second.end() || is_unsynced(state_, name)) return;
 
   std::vector<checkers::ReplicaSnapshot> replicas;
   for (const auto& [node, log] : logs->second) {
     const auto watermark = watermarks_.at(key).find(node);
     if (watermark == watermarks_.at(key).end()) continue;
-    // Skip a replica that found latent damage at its last start. It is about to fetch the lost
-    // records again.
-    if (log.log_end < watermark->second &&
-        state_.damage.affected_log(*view->second.partition.partition, node))
+    if (state_.run.skips(log.log_end < watermark->second &&
+                             state_.damage.affected_log(*view->second.partition.partition, node),
+                         "replicas that found damage at their last start, because they are about "
+                         "to fetch it again"))
       continue;
 
     checkers::ReplicaSnapshot& replica = replicas.emplace_back();
@@ -368,7 +374,10 @@ void ClusterMonitor::check_partition(const TopicIdPartition& key,
                 checkers::check_replication(view->second, replicas, rules));
 
   const auto acknowledged = acknowledged_.find(key);
-  if (acknowledged == acknowledged_.end()) return;
+  if (state_.run.skips(
+          acknowledged == acknowledged_.end(),
+          "acknowledged records at the last power loss, because no leader knew what was committed"))
+    return;
   state_.run.count(rule_sets::replicated_records, acknowledged->second.size());
   records_looked_up_ += acknowledged->second.size();
   std::int64_t highest = 0;
@@ -397,7 +406,10 @@ void ClusterMonitor::verify_compacted(const TopicIdPartition& key,
     }
   }
 
-  if (state_.allows_unclean_election(view.partition.partition->topic)) return;
+  if (state_.run.skips(
+          state_.allows_unclean_election(view.partition.partition->topic),
+          "compacted replicas of topics with unclean elections, because they may differ"))
+    return;
   state_.report(checkers::check_compacted(view.partition, in_sync, committed_end));
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/systems/kafka/cluster/cluster_plan.h"
+#include "harness/systems/kafka/monitors/log_monitor.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 
@@ -23,14 +24,14 @@ checkers::ProducerMark mark_of(std::int64_t id, const replication::ProducerEntry
   return mark;
 }
 
-checkers::ReplicaMarks marks_of(const Partition& partition, bool with_producers) {
+checkers::ReplicaMarks marks_of(const Partition& partition, bool syncs, bool with_producers) {
   const PartitionLog& log = partition.log();
   checkers::ReplicaMarks marks;
   marks.leads = partition.leads();
   marks.leader_epoch = partition.leader_epoch();
   marks.log_start = log.log_start();
   marks.high_watermark = partition.high_watermark();
-  marks.safe_end = log.durable_end();
+  marks.safe_end = syncs ? log.durable_end() : log.written_end();
   marks.log_end = log.log_end();
 
   marks.epochs.reserve(log.epoch_starts().size());
@@ -84,17 +85,25 @@ bool metadata_keep_promises(const Scenario& scenario) {
   return none_breaks_promises(scenario, FaultKind::latent_sector_error);
 }
 
+bool is_being_cut(const RunState& state, const Partition& partition) {
+  return state.run.skips(
+      partition.being_cut(),
+      "replicas that were being truncated, because their offsets mean nothing until that ends");
+}
+
+bool is_unsynced(const RunState& state, const std::string& topic) {
+  return state.run.skips(
+      !state.keeps_acknowledged(topic) && !state.syncs(topic),
+      "logs that do not sync, because a fault may take what they have acknowledged");
+}
+
 CommitMonitor::CommitMonitor(const RunState& state)
-    : state_(state),
-      is_enabled_(disks_keep_promises(state.scenario)),
-      minimum_is_fixed_(!minimum_may_change(state.scenario)) {}
+    : state_(state), minimum_is_fixed_(!minimum_may_change(state.scenario)) {}
 
 std::vector<checkers::Finding> CommitMonitor::check(std::span<const RunningServer> servers,
                                                     const DecidedViews& decided) {
   std::vector<checkers::Finding> findings;
-  if (!is_enabled_) return findings;
   ++checks_;
-  for (const checkers::Subject& partition : decided.elected_uncleanly) watch_.give_up(partition);
 
   const std::map<TopicIdPartition, std::vector<RunningReplica>> running = replicas_of(servers);
   const bool with_producers = checks_ % checks_per_producers == 0;
@@ -102,8 +111,7 @@ std::vector<checkers::Finding> CommitMonitor::check(std::span<const RunningServe
     const auto found = running.find(key);
     const auto replicas =
         found == running.end() ? std::span<const RunningReplica>() : std::span(found->second);
-    for (checkers::Finding& finding :
-         check_view(view, replicas, decided.broker_epochs, with_producers))
+    for (checkers::Finding& finding : check_view(key, replicas, decided, with_producers))
       findings.push_back(std::move(finding));
     for (checkers::Finding& finding : check_minimum(view.partition, replicas))
       findings.push_back(std::move(finding));
@@ -114,23 +122,20 @@ std::vector<checkers::Finding> CommitMonitor::check(std::span<const RunningServe
 std::vector<checkers::Finding> CommitMonitor::check_one(const TopicIdPartition& key,
                                                         std::span<const RunningReplica> running,
                                                         const DecidedViews& decided) {
-  const auto view = decided.partitions.find(key);
-  const bool checked = is_enabled_ && view != decided.partitions.end() &&
-                       !decided.elected_uncleanly.contains(view->second.partition);
-  if (!checked) return {};
-  return check_view(view->second, running, decided.broker_epochs, false);
+  if (!decided.partitions.contains(key)) return {};
+  return check_view(key, running, decided, false);
 }
 
 // Returns the running replicas of each partition. A replica is skipped if it is being truncated, or
 // if its broker no longer knows the topic and is about to delete it.
 std::map<TopicIdPartition, std::vector<CommitMonitor::RunningReplica>> CommitMonitor::replicas_of(
-    std::span<const RunningServer> servers) {
+    std::span<const RunningServer> servers) const {
   std::map<TopicIdPartition, std::vector<RunningReplica>> replicas;
   for (const RunningServer& server : servers) {
     if (!server.broker->config().has_broker_role()) continue;
     for (std::shared_ptr<Partition>& partition : server.broker->replicas().partitions()) {
       const TopicIdPartition key = partition->id();
-      if (partition->being_cut() ||
+      if (is_being_cut(state_, *partition) ||
           !server.broker->replicas().partition(key.topic_id, key.partition))
         continue;
       replicas[key].push_back({&server, std::move(partition)});
@@ -139,38 +144,55 @@ std::map<TopicIdPartition, std::vector<CommitMonitor::RunningReplica>> CommitMon
   return replicas;
 }
 
-std::vector<checkers::Finding> CommitMonitor::check_view(
-    const checkers::PartitionView& decided, std::span<const RunningReplica> running,
-    const std::map<std::int32_t, std::int64_t>& broker_epochs, bool with_producers) {
-  const TopicPartition& name = *decided.partition.partition;
-  if (!state_.syncs(name.topic) || state_.allows_unclean_election(name.topic)) return {};
+std::vector<checkers::Finding> CommitMonitor::check_view(const TopicIdPartition& key,
+                                                         std::span<const RunningReplica> running,
+                                                         const DecidedViews& decided,
+                                                         bool with_producers) {
+  checkers::PartitionView view = decided.partitions.at(key);
+  const TopicPartition name = *view.partition.partition;
+  const bool may_have_lost = decided.elected_uncleanly.contains(view.partition) ||
+                             (decided.has_gaps && state_.allows_unclean_election(name.topic));
+  if (state_.run.skips(!state_.disks_keep_durable,
+                       "committed records in runs whose faults may destroy the last copy") ||
+      is_unsynced(state_, name.topic) ||
+      state_.run.skips(may_have_lost,
+                       "committed records after an unclean election, because that may lose them"))
+    return {};
 
-  // Each replica expires producers by its own timer.
-  if (state_.with_expired_producers.contains(to_string(name))) with_producers = false;
-  checkers::PartitionView view = decided;
+  with_producers = with_producers && !running.empty() &&
+                   !has_expired_producers(state_, *running.front().partition);
+  const bool syncs = state_.syncs(name.topic);
   std::vector<checkers::ReplicaMarks> replicas;
   replicas.reserve(running.size());
   for (const auto& [server, partition] : running) {
     learn(view, *partition);
-    checkers::ReplicaMarks& marks = replicas.emplace_back(marks_of(*partition, with_producers));
+    checkers::ReplicaMarks& marks =
+        replicas.emplace_back(marks_of(*partition, syncs, with_producers));
     marks.node = server->broker->node_id();
-    const auto epoch = broker_epochs.find(marks.node);
-    marks.registered =
-        epoch != broker_epochs.end() && epoch->second == server->broker->lifecycle().epoch();
+    const auto epoch = decided.broker_epochs.find(marks.node);
+    marks.registered = epoch != decided.broker_epochs.end() &&
+                       epoch->second == server->broker->lifecycle().epoch();
   }
 
   state_.run.count(rule_sets::replica_sets);
   if (with_producers && replicas.size() > 1) state_.run.count(rule_sets::replica_producers);
   const auto gone = state_.gone_below.find(name);
-  return watch_.observe(view, replicas, acknowledged_end(name),
-                        gone == state_.gone_below.end() ? 0 : gone->second);
+  const auto confirmed = state_.confirmed_starts.find(key);
+  return watch_.observe(
+      view, replicas, acknowledged_end(name),
+      std::max(gone == state_.gone_below.end() ? 0 : gone->second,
+               confirmed == state_.confirmed_starts.end() ? 0 : confirmed->second));
 }
 
 // The minimum ISR size comes from the scenario, not from the broker's own view.
 std::vector<checkers::Finding> CommitMonitor::check_minimum(
     const checkers::Subject& watched, std::span<const RunningReplica> running) {
   std::vector<checkers::Finding> findings;
-  if (!minimum_is_fixed_) return findings;
+  if (!state_.disks_keep_durable) return findings;  // check_view() has counted that.
+  if (state_.run.skips(!minimum_is_fixed_,
+                       "watermarks in runs that change min.insync.replicas, because a leader "
+                       "learns of that late"))
+    return findings;
   for (const auto& [server, partition] : running) {
     if (!partition->leads()) continue;
     const replication::PartitionState& known = partition->leading()->isr().committed();

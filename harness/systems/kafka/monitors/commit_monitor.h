@@ -35,6 +35,7 @@ struct DecidedViews {
   std::set<std::int32_t> fenced;
   /// The partitions that have ever had an unclean election.
   std::set<checkers::Subject> elected_uncleanly;
+  bool has_gaps = false;  // Whether a snapshot has hidden decisions, and so maybe such an election.
 };
 
 /// Returns true if no fault destroys durable data, so that committed records stay committed. In a
@@ -45,6 +46,10 @@ bool disks_keep_promises(const Scenario& scenario);
 bool has_wrong_clocks(const Scenario& scenario);
 /// Like disks_keep_promises(), for the metadata log, which detects corruption by its checksums.
 bool metadata_keep_promises(const Scenario& scenario);
+
+// These exemptions apply to several monitors, and count how often they are taken.
+bool is_being_cut(const RunState& state, const Partition& partition);
+bool is_unsynced(const RunState& state, const std::string& topic);
 
 class CommitMonitor {
  public:
@@ -65,18 +70,16 @@ class CommitMonitor {
                                            const DecidedViews& decided);
 
  private:
-  static std::map<TopicIdPartition, std::vector<RunningReplica>> replicas_of(
-      std::span<const RunningServer> servers);
-  std::vector<checkers::Finding> check_view(
-      const checkers::PartitionView& decided, std::span<const RunningReplica> running,
-      const std::map<std::int32_t, std::int64_t>& broker_epochs, bool with_producers);
+  std::map<TopicIdPartition, std::vector<RunningReplica>> replicas_of(
+      std::span<const RunningServer> servers) const;
+  std::vector<checkers::Finding> check_view(const TopicIdPartition& key,
+                                            std::span<const RunningReplica> running,
+                                            const DecidedViews& decided, bool with_producers);
   std::vector<checkers::Finding> check_minimum(const checkers::Subject& watched,
                                                std::span<const RunningReplica> running);
   std::int64_t acknowledged_end(const TopicPartition& partition) const;
 
   const RunState& state_;
-  /// Whether the checks apply to this scenario.
-  const bool is_enabled_;
   const bool minimum_is_fixed_;  // This is true if no administrator changes min.insync.replicas.
   checkers::CommitWatch watch_;
   checkers::MinimumWatch minimum_watch_;

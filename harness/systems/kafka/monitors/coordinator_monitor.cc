@@ -10,7 +10,6 @@ namespace {
 
 using coordinator::StepCause;
 
-// Each step costs the monitor time for each member, so larger groups are left to the other rules.
 constexpr std::size_t watched_members_max = 32;
 
 void describe_group(const group::ClassicGroup& group, checkers::GroupStep& seen) {
@@ -136,14 +135,16 @@ bool CoordinatorMonitor::Watched<Watch>::begins(coordinator::Shard& current) {
   return true;
 }
 
-CoordinatorMonitor::CoordinatorMonitor(RunState& state, Broker& broker)
-    : state_(state), broker_(broker) {
+CoordinatorMonitor::CoordinatorMonitor(RunState& state, Broker& broker, AnswerMonitor& answers)
+    : state_(state), broker_(broker), answers_(answers) {
   broker.groups().shards().on_step(std::bind_front(&CoordinatorMonitor::group_stepped, this));
   broker.transactions().shards().on_step(
       std::bind_front(&CoordinatorMonitor::transaction_stepped, this));
 }
 
 void CoordinatorMonitor::group_stepped(coordinator::Shard& shard, const coordinator::Step& step) {
+  // A step sees all earlier records, so even an answer that wrote nothing rests on them.
+  answers_.stepped(shard, shard.partition().log_end_offset());
   if (groups_[shard.partition().id().partition].begins(shard)) {
     shares_.shard_began(shard, step);
     for (const auto& [id, group] : shard.machine<group::GroupMachine>().groups())
@@ -167,7 +168,9 @@ void CoordinatorMonitor::observe_group(coordinator::Shard& shard, const coordina
   const auto is_large = [](const auto* group) {
     return group != nullptr && group->members().size() > watched_members_max;
   };
-  if (is_large(classic) || is_large(consumer) || is_large(share)) {
+  if (state_.run.skips(is_large(classic) || is_large(consumer) || is_large(share),
+                       "steps of groups with more than 32 members, because each step costs time "
+                       "for each member")) {
     watches.erase(id);
     return;
   }
@@ -194,8 +197,13 @@ void CoordinatorMonitor::transaction_stepped(coordinator::Shard& shard,
   const auto& machine = shard.machine<transaction::TransactionMachine>();
   const StepCause& cause = *step.cause;
   auto& watched = transactions_[shard.partition().id().partition];
+  // An answer about one transactional id does not rest on the later records of other ids.
+  const auto* const own = machine.find(cause.key);
+  answers_.stepped(shard, own != nullptr ? own->offset + 1 : shard.partition().log_end_offset());
   if (watched.begins(shard)) {
     for (const auto& [id, entry] : machine.entries()) {
+      prepared_.erase(id);
+      if (entry.transaction.is_prepared()) prepared_[id] = entry.transaction;
       const checkers::TransactionState loaded = transaction_state_of(entry.transaction);
       state_.coordinator_states.insert(abstract_state_of(loaded, cause.kind));
       watched.by_key.try_emplace(id, id, loaded);
@@ -209,8 +217,13 @@ void CoordinatorMonitor::transaction_stepped(coordinator::Shard& shard,
                                    .now = step.now,
                                    .next_timer = machine.next_deadline()};
     if (id == cause.key) seen.cause = transaction_cause_of(cause.kind);
-    if (written.value)
-      seen.state = transaction_state_of(transaction::decode_value(*written.value).value());
+    const auto prepared = prepared_.extract(id);
+    if (written.value) {
+      const transaction::Transaction next = transaction::decode_value(*written.value).value();
+      seen.state = transaction_state_of(next);
+      if (next.is_prepared()) prepared_[id] = next;
+      if (prepared && !next.is_prepared()) answers_.completed(shard, id, prepared.mapped());
+    }
     state_.coordinator_states.insert(abstract_state_of(seen.state, cause.kind));
     state_.report(rule_sets::transaction_steps,
                   watched.by_key.try_emplace(id, id).first->second.observe(std::move(seen)));

@@ -6,6 +6,7 @@
 #include "broker/node/broker.h"
 #include "checkers/invariants/group_steps.h"
 #include "checkers/invariants/transaction_steps.h"
+#include "harness/systems/kafka/monitors/answer_monitor.h"
 #include "harness/systems/kafka/run_state.h"
 #include "harness/systems/kafka/shares/share_monitor.h"
 
@@ -14,7 +15,7 @@ namespace faultline::harness {
 class CoordinatorMonitor {
  public:
   /// Requires: the broker has the broker role, and takes no step after this object is destroyed.
-  CoordinatorMonitor(RunState& state, Broker& broker);
+  CoordinatorMonitor(RunState& state, Broker& broker, AnswerMonitor& answers);
   CoordinatorMonitor(const CoordinatorMonitor&) = delete;
   CoordinatorMonitor& operator=(const CoordinatorMonitor&) = delete;
 
@@ -35,10 +36,13 @@ class CoordinatorMonitor {
 
   RunState& state_;
   Broker& broker_;
+  AnswerMonitor& answers_;
   ShareMonitor shares_{state_, broker_};
   // The keys are the indexes of the shards' partitions.
   std::map<std::int32_t, Watched<checkers::GroupWatch>> groups_;
   std::map<std::int32_t, Watched<checkers::TransactionalIdWatch>> transactions_;
+  /// The last state of each transactional id, if its markers were due.
+  std::map<std::string, transaction::Transaction> prepared_;
 };
 
 }  // namespace faultline::harness

@@ -6,6 +6,7 @@
 
 #include "base/random.h"
 #include "base/text.h"
+#include "harness/systems/kafka/spec/like.h"
 
 namespace faultline::harness {
 namespace {
@@ -46,7 +47,10 @@ checkers::PartitionView view_of(const metadata::ClusterImage& image, const std::
 }
 
 std::vector<checkers::Finding> DecisionMonitor::check(std::span<const RunningServer> servers) {
-  if (!is_enabled_) return {};
+  if (state_.run.skips(
+          !is_enabled_,
+          "the controller's decisions in runs whose faults may destroy the quorum's log"))
+    return {};
   const raft::Core* furthest = nullptr;
   for (const RunningServer& server : servers) {
     const raft::Core& core = server.broker->quorum().core();
@@ -79,6 +83,9 @@ void DecisionMonitor::start_over(std::span<const RunningServer> servers) {
   }
   if (newest == nullptr || newest->position().index <= last_) return;
 
+  if (state_.run.skips(started_,
+                       "stretches of decisions that all servers had moved into a snapshot"))
+    has_gaps_ = true;
   image_ = newest->image();
   last_ = newest->position().index;
   watch_.skipped();
@@ -148,6 +155,9 @@ void DecisionMonitor::check_record(const metadata::PartitionRecord& record) {
   add(checkers::DecisionWatch::admitted(from, to, brokers_, vouched_for));
   if (to.recovering) elected_uncleanly_.insert(to.partition);
 
+  // Kafka compares no logs. It elects a last known leader as soon as that one is back (KIP-966).
+  if (is_like_kafka(state_.scenario) && replication::contains(from.last_known, to.leader))
+    from.last_known = {to.leader};
   from.partition = to.partition = subject_with_id({topic->name, record.partition}, record.topic_id);
   state_.run.count(rule_sets::partition_decisions);
   add(watch_.decided(from, to, brokers_, state_.allows_unclean_election(topic->name)));
@@ -166,7 +176,10 @@ void DecisionMonitor::check_eligible(const TopicIdPartition& id) {
     if (const auto value = values->find("min.insync.replicas"); value != values->end())
       minimum = integer_value<std::size_t>(value->second);
   }
-  if (!minimum) return;
+  if (state_.run.skips(!minimum,
+                       "eligible leaders of topics whose minimum is not in the metadata, because "
+                       "brokers may differ on it"))
+    return;
 
   checkers::PartitionView view = view_of(image_, topic, *record);
   view.partition = subject_with_id({topic, id.partition}, id.topic_id);
@@ -195,13 +208,15 @@ void DecisionMonitor::check_registration(const metadata::BrokerRecord& record) {
 // A broker's registration must have reported all damage that the broker found when it opened its
 // logs.
 void DecisionMonitor::check_damage(const RunningServer& server) {
+  if (state_.spec.like == Like::kafka_3) return;  // It trusts a broker after any restart.
   const auto asked = to_be_asked_.find(server.broker->node_id());
   if (asked == to_be_asked_.end() ||
       server.broker->lifecycle().epoch() != asked->second.broker_epoch)
     return;
-  // A fenced broker may be registering again, to report damage that it found after receiving this
-  // epoch.
-  if (server.broker->lifecycle().fenced()) return;
+  if (state_.run.skips(
+          server.broker->lifecycle().fenced(),
+          "damaged logs of fenced brokers, because they may be registering again to report more"))
+    return;
 
   for (const TopicIdPartition& name : server.broker->replicas().damaged()) {
     const auto partition = asked->second.partitions.find({name.topic_id, name.partition});

@@ -36,6 +36,7 @@ class DecisionMonitor {
   std::vector<checkers::Finding> check(std::span<const RunningServer> servers);
   /// Returns the partitions that have ever had an unclean leader election.
   const std::set<checkers::Subject>& elected_uncleanly() const { return elected_uncleanly_; }
+  bool has_gaps() const { return has_gaps_; }
 
  private:
   void follow_to(const raft::Core& furthest, std::span<const RunningServer> servers);
@@ -55,6 +56,7 @@ class DecisionMonitor {
   metadata::ClusterImage image_;
   raft::Index last_;  // The last entry that was applied to `image_`.
   bool started_ = false;
+  bool has_gaps_ = !is_enabled_;
   checkers::DecisionWatch watch_;
   checkers::DecisionWatch::Brokers brokers_;  // The current state of the brokers.
   /// The state of the brokers before the current entry.

@@ -19,8 +19,7 @@ struct Leftover {
   std::string what;
 };
 
-// Returns whether the fault can make a file removal fail. The file may then remain until the next
-// start.
+// A file whose removal has failed remains until the next start.
 bool can_fail_removals(const FaultSpec& fault) {
   return fault.kind >= FaultKind::sync_error && fault.kind < FaultKind::partition;
 }
@@ -84,8 +83,12 @@ Result<std::vector<Leftover>> leftovers_of(Disk& disk, Broker& broker) {
 }  // namespace
 
 void check_files(RunState& state, Env& env, Broker& broker) {
-  if (state.spec.cluster.directories.high > 1 ||
-      std::ranges::any_of(state.scenario.faults, can_fail_removals))
+  if (state.run.skips(
+          state.spec.cluster.directories.high > 1,
+          "leftover files of brokers with two directories, because only the first is searched") ||
+      state.run.skips(
+          std::ranges::any_of(state.scenario.faults, can_fail_removals),
+          "leftover files in runs with faults of disks, because a removal may have failed"))
     return;
 
   // A leftover is reported only if it persists for all of `removal_time_max`.

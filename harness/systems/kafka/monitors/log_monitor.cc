@@ -90,17 +90,17 @@ void LogMonitor::check(std::uint64_t incarnation, Broker& broker) {
 
 void LogMonitor::check_one(std::int32_t node, std::uint64_t incarnation,
                            const std::shared_ptr<Partition>& partition) {
-  if (partition->being_cut()) return;
+  if (is_being_cut(state_, *partition)) return;
   checkers::PartitionSnapshot now = marks_of(node, incarnation, *partition);
   state_.report(rule_sets::logs, checkers::check_snapshot(now));
   if (const std::optional<std::string> broken = partition->log().check_invariants())
     state_.report({inconsistency_finding(now, *broken)});
 
   Marks& before = last_marks_[{node, now.partition}];
-  // A follower of a compacted log may have to discard committed records and fetch them again.
   const std::uint64_t times_started_over = partition->log().times_started_over();
-  const bool copies_anew =
-      partition->log().config().compaction && before.times_started_over != times_started_over;
+  const bool copies_anew = state_.run.skips(
+      partition->log().config().compaction && before.times_started_over != times_started_over,
+      "steps of compacted logs that started over, because a follower may have to fetch all again");
   if (before.replica.lock() == partition && !copies_anew)
     state_.report(rule_sets::log_steps, checkers::check_progress(before.snapshot, now));
   before = {partition, std::move(now), times_started_over};
@@ -118,7 +118,9 @@ void LogMonitor::check_all(std::uint64_t incarnation, Broker& broker) {
   for_each_partition(broker, [&](const std::shared_ptr<Partition>& shared) {
     Partition& partition = *shared;
     Contents contents = read(partition);
-    if (!contents.whole) return;
+    if (state_.run.skips(!contents.whole,
+                         "recovered logs that could not be read, because a fault was in the way"))
+      return;
 
     checkers::PartitionSnapshot now = marks_of(node, incarnation, partition);
     now.partition = state_.remade.subject(partition.topic_partition(), partition.topic_id());
@@ -140,7 +142,9 @@ void LogMonitor::check_all(std::uint64_t incarnation, Broker& broker) {
     compare_producers(state_, node, partition, std::move(contents.numbered));
     const bool was_copied_anew = is_cluster(state_.scenario) &&
                                  state_.damage.affected_log(partition.topic_partition(), node);
-    if (!state_.taken_away.contains({now.partition, node}) && !was_copied_anew)
+    if (!state_.run.skips(
+            state_.taken_away.contains({now.partition, node}) || was_copied_anew,
+            "recovered logs that were moved or damaged, because they may be new copies"))
       compare(std::move(now));
     ++checks_;
   });
@@ -149,7 +153,8 @@ void LogMonitor::check_all(std::uint64_t incarnation, Broker& broker) {
 void LogMonitor::check_producers(Broker& broker) {
   const std::vector<std::shared_ptr<Partition>> partitions = broker.replicas().partitions();
   for (const std::shared_ptr<Partition>& partition : partitions) {
-    if (partition->being_cut() || partition->log().fenced()) continue;
+    // A log that has failed cannot be read.
+    if (is_being_cut(state_, *partition) || partition->log().fenced()) continue;
     const std::int64_t end = partition->log_end_offset();
     Contents contents = read(*partition);
     if (contents.whole && partition->log_end_offset() == end)
@@ -157,9 +162,15 @@ void LogMonitor::check_producers(Broker& broker) {
   }
 }
 
+bool has_expired_producers(const RunState& state, const Partition& partition) {
+  return state.run.skips(
+      state.with_expired_producers.contains(partition.name()),
+      "producer states after an expiry, because each replica expires by its own timer");
+}
+
 void compare_producers(RunState& state, std::int32_t node, const Partition& partition,
                        std::vector<checkers::NumberedBatch> logged) {
-  if (state.with_expired_producers.contains(partition.name())) return;
+  if (has_expired_producers(state, partition)) return;
   state.run.count(rule_sets::numbered_batches, logged.size());
   state.report(checkers::check_producers({.node = node,
                                           .partition = partition.topic_partition(),
@@ -197,7 +208,7 @@ void LogMonitor::forget_taken_away(std::int32_t node) {
 // because it knows which replicas must be complete.
 void LogMonitor::verify_acknowledged(const Partition& partition,
                                      const checkers::PartitionSnapshot& now, const Recovered& log) {
-  if (is_cluster(state_.scenario) || !state_.syncs(partition.topic_partition().topic)) return;
+  if (is_cluster(state_.scenario) || is_unsynced(state_, partition.topic_partition().topic)) return;
   // An older incarnation of the topic is about to be deleted.
   if (!state_.remade.is_newest(partition.topic_partition().topic, partition.topic_id())) return;
 
@@ -211,7 +222,7 @@ void LogMonitor::verify_acknowledged(const Partition& partition,
 
 void LogMonitor::compare(checkers::PartitionSnapshot now) {
   const auto [before, is_first] = last_whole_.try_emplace({now.node, now.partition});
-  if (!is_first && state_.syncs(now.partition.partition->topic))
+  if (!is_first && !is_unsynced(state_, now.partition.partition->topic))
     state_.report(rule_sets::reread_logs, checkers::check_progress(before->second, now));
   before->second = std::move(now);
 }

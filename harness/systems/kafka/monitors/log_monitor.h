@@ -104,4 +104,7 @@ class LogMonitor {
   std::uint64_t records_looked_up_ = 0;
 };
 
+/// Returns whether the producer state of the partition may lack what its batches show.
+bool has_expired_producers(const RunState& state, const Partition& partition);
+
 }  // namespace faultline::harness

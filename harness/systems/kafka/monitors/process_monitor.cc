@@ -1,6 +1,8 @@
 #include "harness/systems/kafka/monitors/process_monitor.h"
 
 #include "broker/controller/service/trace_points.h"
+#include "broker/log/trace_points.h"
+#include "broker/node/clean_shutdown.h"
 #include "harness/systems/quorum/timer_monitor.h"
 
 namespace faultline::harness {
@@ -12,20 +14,26 @@ ProcessMonitor::ProcessMonitor(RunState& state, DurabilityMonitor& durability, s
   watch_timers(state.run, broker.quorum(),
                [&state](checkers::Finding finding) { state.report({std::move(finding)}); });
   if (!broker.config().has_broker_role()) return;
-  coordinators_.emplace(state, broker);
+  coordinators_.emplace(state, broker, answers_);
   segments_.emplace(state, durability, node, broker, std::move(second_root)).check_recovered();
 }
 
 std::vector<const TracePoint*> ProcessMonitor::points() {
   std::vector<const TracePoint*> points = SegmentMonitor::points();
   points.insert(points.end(), {&control::active_point, &control::HeartbeatAccepted::point,
-                               &control::SessionExpired::point});
+                               &control::SessionExpired::point, &closes_cleanly});
+  points.insert(points.end(), AnswerMonitor::points.begin(), AnswerMonitor::points.end());
   return points;
 }
 
 void ProcessMonitor::take(const sim::TraceEvent& traced) {
   const auto now = [&] { return state_.world.env(traced.node).clock.now(); };
-  if (traced.point == &control::active_point) {
+  if (std::ranges::count(AnswerMonitor::points, traced.point) > 0) return answers_.take(traced);
+  if (traced.point == &trace_log_synced) answers_.take(traced);
+
+  if (traced.point == &closes_cleanly) {
+    segments_->check_closed();
+  } else if (traced.point == &control::active_point) {
     sessions_.emplace(broker_.config().broker_session_timeout_ms * 1ms, now());
   } else if (const auto heard =
                  read_event<control::HeartbeatAccepted>(traced.point, traced.fields)) {

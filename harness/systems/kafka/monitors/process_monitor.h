@@ -1,8 +1,9 @@
 // ProcessMonitor holds the monitors that watch each step of one server's process: those of its
-// segments, of its coordinators, and of the sessions that it keeps as the controller.
+// answers, its segments, its coordinators, and the sessions that it keeps as the controller.
 #pragma once
 
 #include "checkers/invariants/broker_sessions.h"
+#include "harness/systems/kafka/monitors/answer_monitor.h"
 #include "harness/systems/kafka/monitors/coordinator_monitor.h"
 #include "harness/systems/kafka/monitors/segment_monitor.h"
 
@@ -23,6 +24,7 @@ class ProcessMonitor {
 
   RunState& state_;
   Broker& broker_;
+  AnswerMonitor answers_{state_, broker_};
   std::optional<SegmentMonitor> segments_;
   std::optional<CoordinatorMonitor> coordinators_;
   std::optional<checkers::BrokerSessionWatch> sessions_;

@@ -28,7 +28,10 @@ std::string gist_of(const std::string& line, std::size_t differs_at) {
 
 void check_shard(RunState& state, std::int32_t node, coordinator::Shard& shard) {
   const auto replayed = shard.replayed();
-  if (!replayed) return;  // The shard has stopped, or its disk is failing.
+  if (state.run.skips(!replayed,
+                      "coordinators that could not replay their logs, because they had stopped or "
+                      "a disk was failing"))
+    return;
 
   const std::vector<std::string> held = sorted_state(shard.machine<coordinator::StateMachine>());
   const std::vector<std::string> logged = sorted_state(**replayed);

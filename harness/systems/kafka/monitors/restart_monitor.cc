@@ -19,11 +19,17 @@ RestartMonitor::RestartMonitor(const RunState& state)
     : state_(state), checkers_(disks_keep_promises(state.scenario)) {}
 
 void RestartMonitor::before_end(Broker& broker) {
-  if (!checkers_ || !broker.config().has_broker_role()) return;
+  if (!broker.config().has_broker_role()) return;
+  if (state_.run.skips(!checkers_, "restarts in runs whose faults may destroy durable records"))
+    return;
   std::map<TopicIdPartition, Ended>& logs = ended_[broker.node_id()];
   logs.clear();
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
-    if (partition->being_cut()) continue;
+    // The erasure monitor checks that the truncation takes no more than its leader has ordered.
+    if (state_.run.skips(partition->being_cut(),
+                         "restarts of logs that were being truncated, because that may or may not "
+                         "have happened"))
+      continue;
     logs[partition->id()] = {
         state_.remade.subject(partition->topic_partition(), partition->topic_id()),
         marks_of(partition->log())};
@@ -38,12 +44,15 @@ std::vector<checkers::Finding> RestartMonitor::check_recovered(Broker& broker) {
 
   const auto before = [&](const TopicIdPartition& key) -> const Ended* {
     const auto found = ended.mapped().find(key);
-    // A replica that was removed and added again meanwhile has a different log.
-    const bool same = found != ended.mapped().end() &&
-                      !state_.taken_away.contains({found->second.partition, node});
-    return same && !state_.damage.affected_log(*found->second.partition.partition, node)
-               ? &found->second
-               : nullptr;
+    if (found == ended.mapped().end()) return nullptr;
+    const checkers::Subject& partition = found->second.partition;
+    const bool is_other = state_.taken_away.contains({partition, node}) ||
+                          state_.damage.affected_log(*partition.partition, node);
+    return state_.run.skips(
+               is_other,
+               "restarts of logs that were moved or damaged, because they may be new copies")
+               ? nullptr
+               : &found->second;
   };
 
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
@@ -54,7 +63,10 @@ std::vector<checkers::Finding> RestartMonitor::check_recovered(Broker& broker) {
                       std::back_inserter(findings));
   }
 
-  if (state_.damage.extents.contains(node)) return findings;
+  if (state_.run.skips(state_.damage.extents.contains(node),
+                       "refused logs beside damaged extents, because a broker then cannot tell "
+                       "what was durable"))
+    return findings;
   for (const TopicIdPartition& refused : broker.replicas().refused()) {
     if (const Ended* log = before({refused.topic_id, refused.partition}))
       findings.push_back(refused_log(node, log->partition, log->marks));

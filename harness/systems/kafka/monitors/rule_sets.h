@@ -76,6 +76,8 @@ inline constexpr checkers::RuleSet refusals{"batches refused as out of order",
                                             {known_batch_refused}};
 inline constexpr checkers::RuleSet retriable_refusals{
     "batches refused with an error that clients retry", {gap_after_refusal}};
+inline constexpr checkers::RuleSet answers{"answers compared with what was committed",
+                                           {answer_not_committed}};
 inline constexpr checkers::RuleSet deletions{"decisions of retention", {retention_beyond_policy}};
 inline constexpr checkers::RuleSet open_transactions{"snapshots of open transactions in partitions",
                                                      {hanging_transaction}};
@@ -156,6 +158,7 @@ inline constexpr std::array all{&views,
                                 &numbered_batches,
                                 &refusals,
                                 &retriable_refusals,
+                                &answers,
                                 &deletions,
                                 &open_transactions,
                                 &stable_transactions,

@@ -68,7 +68,12 @@ void SegmentMonitor::take(const sim::TraceEvent& traced) {
 
   // At these two points the log holds its locks, so no truncation is half done.
   const bool is_claim = traced.point == &trace_log_synced || traced.point == &trace_log_truncated;
-  if ((!is_claim && partition->being_cut()) || !read_files(*replica, *partition)) return;
+  if (state_.run.skips(
+          !is_claim && partition->being_cut(),
+          "files of logs that were being truncated, because they are compared when that ends") ||
+      state_.run.skips(!read_files(*replica, *partition),
+                       "files that were damaged or being renamed, because they are not the truth"))
+    return;
   if (is_claim) check_durable(*replica, log);
   check_log(*replica, *partition);
 }
@@ -79,6 +84,22 @@ void SegmentMonitor::check_recovered() {
     if (replica == nullptr || !read_files(*replica, *partition)) continue;
     check_durable(*replica, partition->log());
     check_log(*replica, *partition);
+  }
+}
+
+void SegmentMonitor::check_closed() {
+  for (const auto& [directory, replica] : replicas_) {
+    const std::string folder = replica.root + directory;
+    // A broker cannot know what became of a log that it has given up with its failed disk.
+    const bool is_given_up = !replica.root.empty() && broker_.log_directories().offline_count() > 0;
+    for (const DirectoryEntry& entry : state_.world.peek_directory(node_, folder)) {
+      if (!SegmentName::parse(entry.name)) continue;
+      const std::string path = folder + "/" + entry.name;
+      if (is_given_up)
+        return report(
+            checkers::outdated_file(state_.world.name_of(node_), "a clean shutdown", path));
+      durability_.check_file("a clean shutdown", path);
+    }
   }
 }
 
@@ -102,10 +123,13 @@ SegmentMonitor::Replica* SegmentMonitor::replica_of(std::string_view directory) 
                   {broker_.node_id(), partition->topic_partition()}};
     found = replicas_.insert_or_assign(std::string(directory), std::move(fresh)).first;
   }
-  const bool is_damaged =
-      state_.damage.affected_log(partition->topic_partition(), broker_.node_id());
-  return is_damaged || partition->log().fenced() || Fiber::current()->cancelled() ? nullptr
-                                                                                  : &found->second;
+  Run& run = state_.run;
+  const bool is_exempt =
+      run.skips(state_.damage.affected_log(partition->topic_partition(), broker_.node_id()),
+                "claims of logs that a fault has damaged, because their files are not the truth") ||
+      run.skips(partition->log().fenced() || Fiber::current()->cancelled(),
+                "claims of logs that have failed or are closing, because a write may be half done");
+  return is_exempt ? nullptr : &found->second;
 }
 
 /// Brings the model up to date. Returns false if a file is damaged, or is being renamed or cut.
@@ -121,8 +145,9 @@ bool SegmentMonitor::read_files(Replica& replica, const Partition& partition) {
     replica.compare_at = 0;
   }
 
-  const bool checks_fences = has_only_grown && partition.leads() &&
-                             !state_.with_expired_producers.contains(partition.name());
+  // Only a leader accepts batches. After a truncation or a compaction, none of them is new.
+  const bool checks_fences =
+      has_only_grown && partition.leads() && !has_expired_producers(state_, partition);
   for (std::size_t i = 0; i < segments.size(); ++i) {
     const Segment& segment = *segments[i];
     if (i == replica.files.size()) replica.files.push_back({segments[i], segment.cuts()});
@@ -212,12 +237,14 @@ void SegmentMonitor::check_epoch_file(const Replica& replica, const Partition& p
     report(checkers::outdated_file(state_.world.name_of(node_), "its leader epoch", path));
 }
 
-// The derived state includes the appends that are not written yet, so it can be compared only when
-// there are none. A log that only grows is compared in full each time it has grown by half.
+// A log that only grows is compared in full each time it has grown by half.
 void SegmentMonitor::check_log(Replica& replica, const Partition& partition) {
   const PartitionLog& log = partition.log();
   const std::vector<checkers::StoredBatch>& batches = replica.model.batches();
-  if (batches.empty() || batches.back().last_offset + 1 != log.log_end()) return;
+  if (batches.empty()) return;
+  if (state_.run.skips(batches.back().last_offset + 1 != log.log_end(),
+                       "logs with appends that were not written yet, because the files lack those"))
+    return;
 
   state_.run.count(rule_sets::rebuilt_logs);
   report(replica.model.check_stable({log.log_start(), partition.last_stable_offset(),

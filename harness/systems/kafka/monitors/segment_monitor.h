@@ -30,6 +30,8 @@ class SegmentMonitor {
   void take(const sim::TraceEvent& traced);
   /// Checks the logs that recovery has just opened.
   void check_recovered();
+  /// Checks a clean shutdown, which claims that each log of the process is durable to its end.
+  void check_closed();
 
  private:
   struct ReadFile {

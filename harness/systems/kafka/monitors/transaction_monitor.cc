@@ -52,13 +52,6 @@ struct TransactionSnapshot {
   }
 };
 
-// Returns whether the topic cannot lose acknowledged records. Otherwise it may also lose
-// transaction markers.
-bool keeps_markers(const RunState& state, const std::string& topic) {
-  return disks_keep_promises(state.scenario) && state.syncs(topic) &&
-         !state.allows_unclean_election(topic);
-}
-
 }  // namespace
 
 void TransactionMonitor::check(RunState& state, std::span<const RunningServer> servers,
@@ -75,17 +68,24 @@ void TransactionMonitor::check(RunState& state, std::span<const RunningServer> s
     for (const metadata::PartitionRecord& record : topic.partitions)
       sight.add_partition(servers, topic, record);
   }
-  if (sight.shards < coordinating->partitions.size()) return watch_.observe_instability();
+  if (state.run.skips(
+          sight.shards < coordinating->partitions.size(),
+          "open transactions while a coordinator was missing, because that one may know them"))
+    return watch_.observe_instability();
 
   std::erase_if(sight.open, [&](const checkers::OpenTransaction& open) {
-    return !keeps_markers(state, open.partition.topic);
+    return state.run.skips(!state.keeps_committed(open.partition.topic),
+                           "open transactions in topics that may lose committed markers");
   });
-  if (keeps_markers(state, coordinating->name))
+  if (!state.run.skips(!state.keeps_committed(coordinating->name),
+                       "open transactions whose coordinators may lose committed states"))
     state.report(rule_sets::open_transactions,
                  checkers::check_open_transactions(sight.open, sight.coordinated),
                  sight.open.size());
 
-  if (!is_stable || !sight.whole) return watch_.observe_instability();
+  if (state.run.skips(!is_stable || !sight.whole,
+                      "timeouts of transactions during faults, because markers may have to wait"))
+    return watch_.observe_instability();
   state.report(rule_sets::stable_transactions,
                watch_.observe_stability(state.now(), sight.coordinated), sight.coordinated.size());
 }

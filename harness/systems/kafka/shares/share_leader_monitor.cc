@@ -108,7 +108,7 @@ void ShareMonitor::decided(const share::Observation& seen) {
   std::vector<checkers::Finding> findings = led.locks.observe(step);
   if (findings.empty()) findings = check_authority(seen);
   report(rule_sets::share_locks, std::move(findings), seen.group, partition);
-  if (spec != nullptr && checks_handovers_)
+  if (spec != nullptr && !skips_handovers())
     report(rule_sets::share_handovers, check_handover(seen, step, led), seen.group, partition);
 }
 
@@ -139,7 +139,10 @@ std::vector<checkers::Finding> ShareMonitor::check_handover(const share::Observa
   checkers::HandoverWatch& watch =
       handovers_->watches[{std::string(seen.group), seen.partition.id(), seen.state_epoch}];
   if (seen.kind == ShareDecision::stored) {
-    if (seen.window.stored_version() < seen.window.version()) return {};
+    if (state_.run.skips(seen.window.stored_version() < seen.window.version(),
+                         "stored states of share groups that the leader had changed again, because "
+                         "the next write has them"))
+      return {};
     return watch.relied_on(seen.leader_epoch, step.after);
   }
 

@@ -85,6 +85,12 @@ const ShareGroup* ShareMonitor::spec_of_group(std::string_view name) const {
   return found == state_.spec.share_groups.end() ? nullptr : &*found;
 }
 
+bool ShareMonitor::skips_handovers() const {
+  return state_.run.skips(
+      !checks_handovers_,
+      "states of share groups between leader and coordinator, in runs that may lose such states");
+}
+
 void ShareMonitor::shard_began(coordinator::Shard& shard, const coordinator::Step& step) {
   auto& groups = coordinated_[shard.partition().id().partition];
   groups.clear();
@@ -115,7 +121,7 @@ void ShareMonitor::group_stepped(coordinator::Shard& shard, const coordinator::S
   const bool has_spec = spec_of_group(id) != nullptr;
   if (has_spec && seen.kind == checkers::StoreStep::Kind::write) {
     for (const auto& [partition, write] : seen.requested) {
-      if (!checks_handovers_) break;
+      if (skips_handovers()) break;
       report(rule_sets::share_handovers,
              handovers_->watches[{id, partition, write.state_epoch}].written(write.records), id,
              seen.subject_of(partition));
@@ -126,7 +132,9 @@ void ShareMonitor::group_stepped(coordinator::Shard& shard, const coordinator::S
   const checkers::ShareAssignment before = std::exchange(known.assignment, {});
   if (group != nullptr) known.assignment = share_assignment_of(*group, step.image);
   const bool is_heartbeat = cause.kind == coordinator::StepCause::share_heartbeat;
-  if (has_spec)
+  if (!state_.run.skips(
+          !has_spec,
+          "assignments of the share groups of scripts, because those meet limits on purpose"))
     report(rule_sets::share_assignments,
            check_share_assignment(before, known.assignment, is_heartbeat ? cause.member_id : ""),
            id);
@@ -135,7 +143,7 @@ void ShareMonitor::group_stepped(coordinator::Shard& shard, const coordinator::S
 void ShareMonitor::note_appended(coordinator::Shard& shard, const std::string& group,
                                  const checkers::StoredShares& before,
                                  const checkers::StoredShares& after) {
-  if (spec_of_group(group) == nullptr || !checks_handovers_) return;
+  if (spec_of_group(group) == nullptr || skips_handovers()) return;
   for (const auto& [partition, state] : after) {
     if (const auto old = before.find(partition); old != before.end() && old->second == state)
       continue;

@@ -72,6 +72,7 @@ class ShareMonitor {
   const ShareGroup* spec_of_group(std::string_view name) const;
   void note_appended(coordinator::Shard& shard, const std::string& group,
                      const checkers::StoredShares& before, const checkers::StoredShares& after);
+  bool skips_handovers() const;
   void note_commits();
   void report(const checkers::RuleSet& set, std::vector<checkers::Finding> findings,
               std::string_view group, const checkers::Subject& partition = {});

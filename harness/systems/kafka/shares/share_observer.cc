@@ -54,9 +54,10 @@ std::string_view dead_letter_header(const client::ConsumerRecord& record, const 
 }
 
 // Returns -1 if the header is missing or is no number.
-std::int32_t dead_letter_number(const client::ConsumerRecord& record, const std::string& name) {
+template <class Integer = std::int32_t>
+Integer dead_letter_number(const client::ConsumerRecord& record, const std::string& name) {
   const std::string_view text = dead_letter_header(record, name);
-  std::int32_t number = -1;
+  Integer number = -1;
   std::from_chars(text.data(), text.data() + text.size(), number);
   return number;
 }
@@ -202,7 +203,7 @@ class ShareGroupOperator {
     const TopicPartition source{std::string(dead_letter_header(record, "topic")),
                                 dead_letter_number(record, "partition")};
     checkers::ShareDeadLetter letter{.partition = state_.history_partition(source),
-                                     .offset = dead_letter_number(record, "offset"),
+                                     .offset = dead_letter_number<std::int64_t>(record, "offset"),
                                      .count = dead_letter_number(record, "delivery.count"),
                                      .read_at = state_.now()};
     if (record.value) {

@@ -25,10 +25,8 @@ class SpecSampler {
     sample_core_kind();
     sample_knobs();
     sample_settings();
-    // Invariants are not checked here, because their monitors understand only Faultline's own
-    // clients and broker.
-    if (!spec_.programs.empty() || is_like_kafka(sampled_.scenario))
-      spec_.checks.invariants = false;
+    // The monitors understand only Faultline's own clients.
+    if (!spec_.programs.empty()) spec_.checks.invariants = false;
   }
 
  private:

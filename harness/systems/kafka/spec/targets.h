@@ -47,4 +47,8 @@ std::optional<Target> parse_target(std::string_view text);
 /// Returns whether a fault can destroy data that the cluster has promised to keep.
 bool endangers_data(const Scenario& scenario, FaultKind kind, const FaultParameters& fault);
 
+/// Returns whether a fault of the scenario can take what a process has written and not synced. A
+/// kill cannot, because the page cache outlives the process.
+bool may_lose_unsynced(const Scenario& scenario);
+
 }  // namespace faultline::harness

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "broker/catalog/counters.h"
 #include "broker/client/consumer/fetched.h"
 #include "broker/protocol/messages/fetch.h"
 #include "broker/protocol/messages/offset_for_leader_epoch.h"
@@ -58,7 +59,9 @@ ClientResult<> FinalChecks::ask(const TopicPartition& partition, const Records& 
   // and aborted records, which `records` omits.
   if (has_transactions(state_.scenario, partition.topic)) return {};
   const auto asked = state_.deleted_below.find(partition);
-  const std::int64_t deleted_below = asked == state_.deleted_below.end() ? 0 : asked->second;
+  const std::int64_t deleted_below =
+      std::max(first_value<std::int64_t>(counters::offset, 0),
+               asked == state_.deleted_below.end() ? 0 : asked->second);
   if (!compacts(state_.scenario, partition.topic)) state_.run.count(rule_sets::log_starts);
   if (records.front().offset > deleted_below && !compacts(state_.scenario, partition.topic)) {
     add(checkers::anomaly::deleted_unasked, partition,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/catalog/counters.h"
 #include "harness/run/client_pause.h"
 #include "harness/systems/kafka/spec/server_settings.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
@@ -78,6 +79,8 @@ bool has_lost_group(const RunState& state, ErrorCode code) {
 bool has_id_expired(const RunState& state, ErrorCode code) {
   if (code != ErrorCode::invalid_producer_id_mapping) return false;
   if (state.has_lost_cluster()) return true;
+  // When its epochs are used up, an id gets another producer, and forgets a fenced one.
+  if (first_value(counters::transaction_epoch, 0) != 0) return true;
   Duration steps{};
   for (const FaultSpec& fault : state.scenario.faults) {
     if (fault.kind == FaultKind::clock_step) steps += std::chrono::abs(fault.by->low);

@@ -45,8 +45,6 @@ TEST_CASE(
   CommitWatch watch;
   CHECK(watch.observe(view, std::vector{leader(10, 10)}, 0).empty());
   has_only(watch.observe(view, std::vector{member(2, 9, 9)}, 0), anomaly::member_lacks_committed);
-  watch.give_up(view.partition);
-  CHECK(watch.observe(view, std::vector{member(2, 9, 9)}, 0).empty());
 }
 
 TEST_CASE(
