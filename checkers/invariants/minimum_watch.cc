@@ -10,8 +10,8 @@ std::vector<Finding> MinimumWatch::observe(const Subject& partition, const Leade
                                            std::size_t minimum) {
   std::vector<Finding> findings;
   if (leader.in_sync >= std::min(minimum, leader.replicas)) return findings;
-  // A new entry represents a newly created partition, which has epoch 0 and no committed records.
-  const LeaderMarks before = std::exchange(last_[{partition, leader.node}], leader);
+  const LeaderMarks before =
+      std::exchange(last_.try_emplace({partition, leader.node}, created_).first->second, leader);
   if (before.partition_epoch != leader.partition_epoch ||
       leader.high_watermark <= before.high_watermark)
     return findings;

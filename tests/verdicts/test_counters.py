@@ -13,6 +13,7 @@ from support.program import faultline
     [
         ("offset", "hunt/compaction", 2),
         ("offset", "hunt/share-logs", 2),
+        ("offset", "hunt/share-logs", 514030285699),
         ("generation or epoch of a group", "hunt/groups", 11),
         ("generation or epoch of a group", "hunt/groups", 19),
         ("epoch of a transactional id", "hunt/zombies", 39),

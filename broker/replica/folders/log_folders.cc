@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "broker/catalog/counters.h"
 #include "broker/log/recovery/log_files.h"
 #include "broker/metadata/topic_name.h"
 #include "codec/text_checkpoint.h"
@@ -119,7 +120,7 @@ Result<bool> LogFolder::is_blank(Disk& disk, DiskTimeout timeout) const {
   const std::optional<Slice> saved =
       TRY(read_log_file(disk, timeout, path + "/" + std::string(checkpoint_file)));
   const Result<LogCheckpoint> checkpoint = LogCheckpoint::decode(saved.value_or(Slice()));
-  return checkpoint && checkpoint->recovery_point == 0;
+  return checkpoint && checkpoint->recovery_point == first_value<std::int64_t>(counters::offset, 0);
 }
 
 Result<> write_topic_id(Disk& disk, const std::string& folder, const Uuid& topic_id,

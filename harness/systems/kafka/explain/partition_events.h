@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 
+#include "broker/catalog/counters.h"
 #include "broker/node/broker.h"
 #include "harness/systems/kafka/explain/subjects.h"
 #include "harness/systems/kafka/explain/transaction_events.h"
@@ -53,7 +54,7 @@ class PartitionEvents {
   struct Timeline {
     std::string name;
     metadata::PartitionRecord decided;
-    std::int64_t committed = 0;
+    std::int64_t committed = first_value<std::int64_t>(counters::offset, 0);
     std::int32_t led_epoch = -1;  // The newest epoch that had a leader.
     /// The last partition epoch in which "leader.committed_alone" was emitted.
     std::int32_t alone_epoch = -1;

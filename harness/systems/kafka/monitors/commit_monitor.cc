@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/catalog/counters.h"
 #include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/monitors/log_monitor.h"
 #include "harness/systems/kafka/spec/targets.h"
@@ -98,7 +99,10 @@ bool is_unsynced(const RunState& state, const std::string& topic) {
 }
 
 CommitMonitor::CommitMonitor(const RunState& state)
-    : state_(state), minimum_is_fixed_(!minimum_may_change(state.scenario)) {}
+    : state_(state),
+      minimum_is_fixed_(!minimum_may_change(state.scenario)),
+      minimum_watch_({.partition_epoch = first_value(counters::partition_epoch, 0),
+                      .high_watermark = first_value<std::int64_t>(counters::offset, 0)}) {}
 
 std::vector<checkers::Finding> CommitMonitor::check(std::span<const RunningServer> servers,
                                                     const DecidedViews& decided) {

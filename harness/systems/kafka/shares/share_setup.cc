@@ -13,7 +13,7 @@ namespace faultline::harness {
 namespace {
 
 // A group that starts at the end may skip any record until note_share_start() has been called.
-constexpr std::int64_t unknown_share_start = INT32_MAX;
+constexpr std::int64_t unknown_share_start = (std::int64_t{1} << 53) - 1;
 
 std::int32_t shortest_timer_percent(const Scenario& scenario) {
   std::int64_t ppm = 100'000;
