@@ -42,7 +42,8 @@ void complete_reassignment(const PartitionRecord& partition, std::int32_t min_in
   const std::size_t enough = replication::effective_min_isr(min_insync_replicas, replicas.size());
   if (!all_added || isr.empty() || isr.size() < enough) return;
   // A partition must not give up a replica that is in sync for one that is not (KAFKA-15665).
-  if (removing.size() > adding.size() && isr.size() < replicas.size()) return;
+  const bool gives_up_in_sync = isr.size() < change.isr.value_or(partition.isr).size();
+  if (removing.size() > adding.size() && gives_up_in_sync && isr.size() < replicas.size()) return;
 
   change.replicas = replicas;
   change.adding.emplace();

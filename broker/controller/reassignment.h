@@ -3,8 +3,8 @@
 //
 // During a reassignment, `replicas` holds both the new and the old replicas, with the target
 // replicas first. The reassignment is complete when all added replicas are in the ISR, and the ISR
-// still has its minimum size without the removed replicas. If the partition gets fewer replicas,
-// all that stay must be in the ISR.
+// still has its minimum size without the removed replicas. A partition that gets fewer replicas
+// gives up one that is in sync only when all that stay are.
 #pragma once
 
 #include <cstdint>

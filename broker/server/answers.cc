@@ -16,6 +16,7 @@ using protocol::ErrorCode;
 
 std::int64_t end_of_last_batch(const protocol::Records& records) {
   std::int64_t end = 0;
+  if (records.empty()) return end;
   protocol::BatchIterator batches(records.parts().back());
   for (auto batch = batches.next(); batch && *batch; batch = batches.next())
     end = (*batch)->next_offset();
@@ -42,8 +43,9 @@ void trace_fetched(Trace& trace, const protocol::FetchResponse& response,
     const metadata::TopicImage* const known = image.topic(topic.topic_id);
     const std::string_view name = known != nullptr ? known->name : topic.topic;
     for (const auto& one : topic.partitions) {
-      if (one.error_code != ErrorCode::none || one.records.empty()) continue;
-      const std::int64_t end = std::max(one.high_watermark, end_of_last_batch(one.records));
+      if (one.error_code != ErrorCode::none) continue;
+      const std::int64_t end =
+          std::max({one.high_watermark, one.last_stable_offset, end_of_last_batch(one.records)});
       emit_event(trace, OffsetAnswered{name, one.partition_index, end, OffsetAnswered::fetched});
     }
   }

@@ -15,18 +15,11 @@
 #include <map>
 #include <tuple>
 
-#include "base/sequence.h"
 #include "checkers/log/log_rules.h"
 
 namespace faultline::checkers {
 
 namespace {
-
-// Generations wrap after INT32_MAX. One that is not positive precedes the group's first rebalance.
-bool is_later(std::int64_t generation, std::int64_t other) {
-  if (generation <= 0 || other <= 0) return generation > other;
-  return wrapping_precedes(static_cast<std::int32_t>(other), static_cast<std::int32_t>(generation));
-}
 
 struct Commit {
   std::int64_t offset = no_offset;
@@ -118,7 +111,8 @@ class Commits {
   void end_rebalance(std::uint32_t index, const LogOperation& operation,
                      const OperationDetails& details) {
     const auto raise = [&](Commit& newest) {
-      if (is_later(details.generation, newest.offset)) newest = {details.generation, index};
+      if (is_later_generation(details.generation, newest.offset))
+        newest = {details.generation, index};
     };
     if (!check_.promises.has_member_epochs(history_.groups[details.group]))
       return raise(newest_[details.group]);
@@ -131,7 +125,8 @@ class Commits {
   // fence.
   void check_owner(std::uint32_t index, const LogRecord& record, const OperationDetails& details) {
     const auto given = given_.find({details.group, record.partition.value()});
-    if (given == given_.end() || !is_later(given->second.offset, details.generation)) return;
+    if (given == given_.end() || !is_later_generation(given->second.offset, details.generation))
+      return;
     const std::int32_t process = history_.operations[index].process;
     const std::int32_t owner = history_.operations[given->second.operation].process;
     if (owner == process) return;
@@ -160,7 +155,7 @@ class Commits {
                     const OperationDetails& details) {
     if (const auto newest = newest_.find(details.group);
         is_member(details) && newest != newest_.end() &&
-        is_later(newest->second.offset, details.generation)) {
+        is_later_generation(newest->second.offset, details.generation)) {
       check_.found.add(anomaly::zombie_commit, [&] {
         return Finding{
             .witness = {newest->second.operation, index},

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/sequence.h"
 #include "checkers/finding_list.h"
 #include "checkers/history.h"
 #include "checkers/log/check_log.h"
@@ -75,5 +76,11 @@ Loss check_deliveries(const LogCheck& check);
 /// of transactions that did not commit. Those of aborted transactions are added to `found`.
 LogHistory without_aborted_reads(const LogHistory& history, const LogPromises& promises,
                                  FindingList& found);
+
+/// Generations wrap after INT32_MAX. One that is not positive precedes the group's first rebalance.
+inline bool is_later_generation(std::int64_t generation, std::int64_t other) {
+  if (generation <= 0 || other <= 0) return generation > other;
+  return wrapping_precedes(static_cast<std::int32_t>(other), static_cast<std::int32_t>(generation));
+}
 
 }  // namespace faultline::checkers

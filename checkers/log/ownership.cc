@@ -113,7 +113,7 @@ class GroupState {
   };
 
   void begin_generation(std::int32_t generation) {
-    if (has_member_epochs_ || generation <= newest_) return;
+    if (has_member_epochs_ || !is_later_generation(generation, newest_)) return;
     newest_ = generation;
     for (Member* owner : owners_) disown(*owner);
     owners_.clear();

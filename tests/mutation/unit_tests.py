@@ -52,9 +52,10 @@ def commands():
 
 
 def passes(command, variables):
+    limits = "prlimit", f"--cpu={RUN_SECONDS_MAX}", f"--as={8 << 30}", "--core=0"
     with tempfile.TemporaryDirectory() as scratch:
         environment = os.environ | variables | {"RC_PARAMS": "seed=1"}
-        ran = subprocess.run(command, cwd=scratch, env=environment, capture_output=True)
+        ran = subprocess.run([*limits, *command], cwd=scratch, env=environment, capture_output=True)
     if ran.returncode == -signal.SIGINT:
         raise KeyboardInterrupt
     return ran.returncode == 0
@@ -94,8 +95,7 @@ def firing_tests(folder, pool):
 
 def first_failure(number, tests):
     """Returns the name of the first of `tests` that fails with the mutant, or None."""
-    limits = "prlimit", f"--cpu={RUN_SECONDS_MAX}", f"--as={8 << 30}", "--core=0"
     for name, command in tests:
-        if not passes([*limits, *command], {"FAULTLINE_MUTANT": str(number)}):
+        if not passes(command, {"FAULTLINE_MUTANT": str(number)}):
             return name
     return None

@@ -165,7 +165,10 @@ class ClusterDeployment final : public KafkaDeployment {
   }
 
   void settle() override {
-    if (run_.is_beyond_fault_model()) return histories_.settle();
+    if (run_.skips(
+            run_.is_beyond_fault_model(),
+            "the invariants in runs beyond the fault model, because they need not hold there"))
+      return histories_.settle();
     if (majority_has_failed_) return;
 
     const Time deadline = within(catch_up_bound(run_.scenario));

@@ -36,6 +36,8 @@ RunState::RunState(Run& of_run)
       has_invariants(spec.checks.invariants && (disks_keep_written || !is_like_kafka(scenario))),
       seen_inside(scenario.tolerate, findings_spelled_out),
       actions(spec.actions.size()) {
+  run.skips(spec.checks.invariants && !has_invariants,
+            "all invariants in runs like Kafka, because a fault may take unsynced data");
   // Conformance tests and real clients expect the usual first values.
   if (spec.programs.empty() && !has_program_brokers(scenario) &&
       std::ranges::none_of(spec.admins, has_conformance_tests))

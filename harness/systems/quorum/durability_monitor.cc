@@ -58,7 +58,7 @@ void DurabilityMonitor::take(const sim::DiskStep& step) {
     return;
   } else if (const std::optional<sim::FileState> file = run_.world.file_state(node_, step.path)) {
     run_.count(drafts_examined);
-    finding = order_.renames_draft(step.path, file->is_synced() || file->is_damaged);
+    finding = order_.renames_draft(step.path, file->is_synced() || skips_damaged(*file));
   }
   if (finding) report_(*std::move(finding));
 }
@@ -69,9 +69,15 @@ void DurabilityMonitor::check(std::string_view claim, const checkers::FileAtRisk
     report_(*std::move(finding));
 }
 
+bool DurabilityMonitor::skips_damaged(const sim::FileState& file) {
+  return run_.skips(
+      file.is_damaged,
+      "claims about files that a fault has damaged, because the server was not told of that");
+}
+
 void DurabilityMonitor::check_file(std::string_view claim, std::string_view path) {
   const std::optional<sim::FileState> file = run_.world.file_state(node_, path);
-  if (!file || file->is_damaged) return;
+  if (!file || skips_damaged(*file)) return;
   check(claim, {path, file->bytes, file->durable_bytes, file->name != sim::FileState::Name::durable,
                 file->may_regrow});
 }
@@ -105,7 +111,7 @@ void DurabilityMonitor::check_promises(std::string_view claim, raft::Term term,
   const Result<quorum::Promises> saved =
       quorum::decode_promises(run_.world.peek_durable(node_, path).value_or(Slice()));
   if (saved && saved->hard_state.term >= term && saved->log_end >= log_end) return;
-  if (!run_.world.file_state(node_, path).value_or(sim::FileState()).is_damaged)
+  if (!skips_damaged(run_.world.file_state(node_, path).value_or(sim::FileState())))
     report_(checkers::outdated_file(run_.world.name_of(node_), claim, path));
 }
 
@@ -114,7 +120,7 @@ void DurabilityMonitor::check_snapshot(const raft::Position& last) {
   const std::string path =
       fmt::format("quorum/snapshot-{:020}-{:010}", last.index.value(), last.term.value());
   const sim::FileState file = run_.world.file_state(node_, path).value_or(sim::FileState());
-  if (!file.is_damaged)
+  if (!skips_damaged(file))
     check("a snapshot",
           {path, file.bytes, file.durable_bytes, file.name == sim::FileState::Name::missing});
 }

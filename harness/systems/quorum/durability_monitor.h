@@ -26,6 +26,8 @@ class DurabilityMonitor {
   /// Checks that the whole file is durable, if it exists.
   void check_file(std::string_view claim, std::string_view path);
   void check(std::string_view claim, const checkers::FileAtRisk& file);
+  /// Returns whether the file is left out, and counts that.
+  bool skips_damaged(const sim::FileState& file);
 
   /// Whether requests for this path fail before they reach the disk, so that it cannot see them.
   std::function<bool(std::string_view path)> is_unplugged = [](std::string_view) { return false; };

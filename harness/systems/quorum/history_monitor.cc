@@ -197,7 +197,9 @@ bool HistoryMonitor::diverge(const std::string& one, const std::string& other) c
 }
 
 void HistoryMonitor::tick() {
-  if (may_fork_ || run_.is_beyond_fault_model()) return;
+  if (run_.skips(may_fork_ || run_.is_beyond_fault_model(),
+                 "reports of another history in runs that may really have one"))
+    return;
   for (const Server& server : running_()) {
     const std::vector<std::int32_t> others = server.node->nodes_of_other_histories();
     if (others.empty()) continue;

@@ -69,7 +69,11 @@ void AnswerMonitor::stepped(const coordinator::Shard& shard, std::int64_t end) {
 
 void AnswerMonitor::check_steps(const RequestAnswered& answer) {
   const auto steps = step_ends_.extract(Fiber::current()->id());
-  if (steps.empty() || answer.has_error) return;  // An error confirms nothing.
+  if (steps.empty()) return;
+  if (state_.run.skips(
+          answer.has_error,
+          "answers of coordinators with an error in any part, because that part confirms nothing"))
+    return;
   if (state_.run.skips(answer.api == to_string(protocol::ApiKey::heartbeat),
                        "heartbeats of classic members, because they only renew a session"))
     return;

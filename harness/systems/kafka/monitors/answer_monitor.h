@@ -5,7 +5,8 @@
 // millisecond, so neither a tick nor the history of the clients is likely to show it.
 //
 // Records count as committed once any leader's high watermark has passed them. CommitMonitor checks
-// the watermarks themselves.
+// the watermarks themselves. After an unclean election or a topic's recreation, the rule is too
+// lenient until the log has regained its earlier length.
 #pragma once
 
 #include "broker/controller/service/trace_points.h"

@@ -157,7 +157,8 @@ void LogMonitor::check_producers(Broker& broker) {
     if (is_being_cut(state_, *partition) || partition->log().fenced()) continue;
     const std::int64_t end = partition->log_end_offset();
     Contents contents = read(*partition);
-    if (contents.whole && partition->log_end_offset() == end)
+    if (!state_.run.skips(!contents.whole || partition->log_end_offset() != end,
+                          "producer states of logs that grew or failed while they were read"))
       compare_producers(state_, broker.node_id(), *partition, std::move(contents.numbered));
   }
 }

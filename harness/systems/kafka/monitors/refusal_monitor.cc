@@ -19,7 +19,7 @@ bool is_late_copy(Broker& broker, const BatchOutOfOrder& batch) {
     const replication::ProducerEntry* known = partition->log().producers().find(batch.producer_id);
     if (known == nullptr || known->epoch != batch.producer_epoch || known->batches().empty())
       return false;
-    return known->batches().back().last_sequence >= batch.first_sequence;
+    return !wrapping_precedes(known->batches().back().last_sequence, batch.first_sequence);
   }
   return false;
 }

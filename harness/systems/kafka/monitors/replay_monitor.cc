@@ -59,7 +59,10 @@ void check_coordinators(RunState& state, Broker& broker) {
   for (const coordinator::Shards* shards :
        {&broker.groups().shards(), &broker.transactions().shards()}) {
     const auto serving = shards->all();
-    if (!serving) continue;
+    if (state.run.skips(
+            !serving,
+            "brokers whose coordinators were loading, because they have no state to compare yet"))
+      continue;
     for (const std::shared_ptr<coordinator::Shard>& shard : *serving)
       check_shard(state, broker.node_id(), *shard);
   }

@@ -182,7 +182,7 @@ void SegmentMonitor::check_durable(Replica& replica, const PartitionLog& log) {
     if (segment->next_offset < from || segment->base_offset > end) continue;
     const std::string path = replica.root + segment->path;
     const std::optional<sim::FileState> file = state_.world.file_state(node_, path);
-    if (!file || file->is_damaged) continue;
+    if (!file || durability_.skips_damaged(*file)) continue;
 
     const std::uint64_t needed = segment->next_offset <= end || unsynced.empty()
                                      ? segment->written_bytes
@@ -213,7 +213,9 @@ void SegmentMonitor::check_removals(const Replica& replica, const PartitionLog& 
 // of a slot is that of docs/internals/formats/partition.md.
 void SegmentMonitor::check_extent(const Partition& partition) {
   constexpr std::size_t slot_size = 64, partition_field = 16, end_field = 32;
-  if (state_.world.file_state(node_, extents_file).value_or(sim::FileState()).is_damaged) return;
+  if (durability_.skips_damaged(
+          state_.world.file_state(node_, extents_file).value_or(sim::FileState())))
+    return;
   const Slice file = state_.world.peek_durable(node_, extents_file).value_or(Slice());
   for (Bytes slot = file.bytes(); slot.size() >= slot_size; slot = slot.subspan(slot_size)) {
     if (!std::ranges::equal(slot.first(partition_field), partition.id().topic_id.bytes) ||
@@ -233,7 +235,7 @@ void SegmentMonitor::check_epoch_file(const Replica& replica, const Partition& p
   const Result<EpochCache> saved =
       decode_epochs(state_.world.peek_durable(node_, path).value_or(Slice()));
   if (saved && saved->latest() == partition.leader_epoch()) return;
-  if (!state_.world.file_state(node_, path).value_or(sim::FileState()).is_damaged)
+  if (!durability_.skips_damaged(state_.world.file_state(node_, path).value_or(sim::FileState())))
     report(checkers::outdated_file(state_.world.name_of(node_), "its leader epoch", path));
 }
 

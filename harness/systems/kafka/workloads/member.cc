@@ -80,7 +80,10 @@ bool has_id_expired(const RunState& state, ErrorCode code) {
   if (code != ErrorCode::invalid_producer_id_mapping) return false;
   if (state.has_lost_cluster()) return true;
   // When its epochs are used up, an id gets another producer, and forgets a fenced one.
-  if (first_value(counters::transaction_epoch, 0) != 0) return true;
+  if (state.run.skips(
+          first_value(counters::transaction_epoch, 0) != 0,
+          "refusals of unknown producers in runs that use up the epochs of transactional ids"))
+    return true;
   Duration steps{};
   for (const FaultSpec& fault : state.scenario.faults) {
     if (fault.kind == FaultKind::clock_step) steps += std::chrono::abs(fault.by->low);

@@ -286,6 +286,13 @@ TEST_CASE("controller: a partition gets fewer replicas only when all that stay a
   CHECK(cluster.at(orders).removing == Ids{3});
   REQUIRE(cluster.alter(cluster.isr_change(orders, {1, 3, 2})).has_value());
   CHECK(cluster.at(orders).replicas == Ids{1, 2});
+
+  // Nothing is gained by keeping a replica that is not in sync.
+  const TopicIdPartition bills = cluster.topic("bills", {1, 2, 3}, {{"min.insync.replicas", "1"}});
+  REQUIRE(cluster.alter(cluster.isr_change(bills, {1})).has_value());
+  REQUIRE(cluster.controller.reassign(bills, Ids{1, 2}).has_value());
+  cluster.commit();
+  CHECK(cluster.at(bills).replicas == Ids{1, 2});
 }
 
 TEST_CASE("controller: lowering min.insync.replicas completes a waiting reassignment") {
