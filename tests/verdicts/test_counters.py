@@ -48,8 +48,3 @@ def test_sequence_numbers_may_wrap_between_two_polled_records(folder):
     (folder / "h.jsonl").write_text("\n".join(map(json.dumps, lines)) + "\n")
     said = faultline("check", "h.jsonl", status=None).stdout
     assert "garbage-read" in said and "sequence-out-of-order" not in said
-
-
-def test_partitions_have_owners_after_the_generation_has_wrapped():
-    bound = '--set=liveness.ownership="3s"'
-    faultline("run", "hunt/groups", "--seed=11", bound, "--set=chaos={}", "--no-shrink")

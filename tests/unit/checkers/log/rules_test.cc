@@ -231,6 +231,18 @@ TEST_CASE(
   has_only(unowned, anomaly::unowned_partition, promises);
 }
 
+TEST_CASE("log rules: unowned-partition: generation 1 is newer than generation INT32_MAX") {
+  LogPromises promises;
+  promises.ownership_bound = 5ms;
+  Trace trace;
+  trace.subscribe(1);
+  trace.rebalance(1, INT32_MAX, {Trace::at(no_offset, 0)});
+  trace.rebalance(1, 1, {Trace::at(no_offset, 0)});
+  trace.send(2, Trace::at(0, 10));
+  trace.send(2, Trace::at(1, 11));
+  is_valid(trace, promises);
+}
+
 TEST_CASE("log rules: commit-went-back, zombie-commit and lost-commit") {
   Trace back;
   back.commit(1, 1, 5);
