@@ -582,6 +582,13 @@ def test_a_script_that_ends_early_leaves_no_throttle(run):
     run(THREE + 'checks.tolerate = ["vacuous"]\n' + tester, "--seeds=4", duration="8s")
 
 
+def test_a_log_that_a_slow_disk_is_creating_is_no_leftover():
+    changes = 'like="kafka-4"', 'duration="6s"', 'disk.sync_latency="1s"', 'retarget_from="0s"'
+    options = (f"--set={one}" for one in changes)
+    result = faultline("run", sweep.KAFKA, "--seed=1399432200", *options, status=None)
+    assert "tested nothing" in first_line(result) and "never-happened" not in result.stdout
+
+
 @pytest.mark.ci
 def test_a_short_sweep_finds_no_false_alarm():
     """Each named value of a setting, and some combinations of all values."""
