@@ -148,10 +148,10 @@ void AnswerMonitor::check_marker(const std::string& id, std::int64_t producer_id
   }
 }
 
-void AnswerMonitor::report(std::string_view variant, const checkers::Subject& subject,
+void AnswerMonitor::report(std::string_view variant, const checkers::Subject& about,
                            const checkers::Sentence& what) {
   state_.report({{.anomaly = std::string(checkers::anomaly::answer_not_committed),
-                  .subject = subject,
+                  .subject = about,
                   .sentence = say("{} {}", checkers::part::Node{broker_.node_id()}, what),
                   .variant = std::string(variant)}});
 }

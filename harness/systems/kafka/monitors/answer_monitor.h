@@ -45,7 +45,7 @@ class AnswerMonitor {
   void check_steps(const RequestAnswered& answer);
   void check_decision(bool is_current);
   void check_marker(const std::string& id, std::int64_t producer_id, const Partition& partition);
-  void report(std::string_view variant, const checkers::Subject& subject,
+  void report(std::string_view variant, const checkers::Subject& about,
               const checkers::Sentence& what);
 
   RunState& state_;

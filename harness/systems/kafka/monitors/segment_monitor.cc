@@ -1,5 +1,7 @@
 #include "harness/systems/kafka/monitors/segment_monitor.h"
 
+#include <fmt/format.h>
+
 #include "base/endian.h"
 #include "broker/log/trace_points.h"
 #include "broker/replica/repair/durable_extents.h"
