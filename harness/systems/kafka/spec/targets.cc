@@ -1,5 +1,7 @@
 #include "harness/systems/kafka/spec/targets.h"
 
+#include <algorithm>
+
 #include "harness/faults/topology.h"
 
 namespace faultline::harness {
