@@ -249,6 +249,10 @@ std::vector<TopicIdPartition> Replicas::refused() const {
   return names;
 }
 
+bool Replicas::is_changing_logs() const {
+  return std::ranges::any_of(slots_, [](const auto& entry) { return entry.second.job_runs; });
+}
+
 std::vector<TopicIdPartition> Replicas::offline() const {
   std::vector<TopicIdPartition> names;
   for (const auto& [id, slot] : slots_) {

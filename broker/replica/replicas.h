@@ -120,6 +120,8 @@ class Replicas {
   /// Returns all partitions that are not offline. The pointers are shared, so the caller may
   /// suspend while it iterates.
   std::vector<std::shared_ptr<Partition>> partitions() const;
+  /// Returns whether a log is being created, opened or removed.
+  bool is_changing_logs() const;
   /// Returns the partitions whose logs cannot be opened.
   std::vector<TopicIdPartition> offline() const;
   /// Returns the partitions whose logs were read and found damaged.

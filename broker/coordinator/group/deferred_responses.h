@@ -24,6 +24,8 @@ class DeferredResponses {
       std::variant<std::monostate, protocol::JoinGroupResponse, protocol::SyncGroupResponse>;
 
   RequestId open() { return responses_.try_emplace(++last_).first->first; }
+  /// Returns the request that was opened last, which may be closed by now.
+  RequestId newest() const { return last_; }
   /// Stops waiting for the response. A later give() for this request has no effect.
   void close(RequestId request_id) { responses_.erase(request_id); }
 

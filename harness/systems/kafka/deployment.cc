@@ -88,9 +88,10 @@ class ClusterDeployment final : public KafkaDeployment {
       });
       world_.on_points(
           {&WatermarkMoved::point, &LogCheckpointed::point, &MemberProposed::point,
-           &BeganLeading::point, &CutFinished::point, &OffsetAnswered::point},
+           &BeganLeading::point, &CutOrdered::point, &CutFinished::point, &OffsetAnswered::point},
           [this](const sim::TraceEvent& traced) {
             if (const auto began = event_in<BeganLeading>(traced)) check_soon(began->partition);
+            if (const auto order = event_in<CutOrdered>(traced)) check_cut(traced.node, *order);
             if (const auto cut = event_in<CutFinished>(traced)) check_soon(cut->partition);
             if (const auto answer = event_in<OffsetAnswered>(traced))
               check_deletion(traced.node, *answer);
@@ -427,6 +428,26 @@ class ClusterDeployment final : public KafkaDeployment {
     std::int64_t& start = state_.confirmed_starts[(*found)->id()];
     start = std::max(start, std::min(answer.end, (*found)->log_start_offset()));
     check_soon((*found)->name());
+  }
+
+  // The other rules skip a replica during its truncation, which also lowers its watermark.
+  void check_cut(sim::NodeId node, const CutOrdered& order) {
+    if (order.cause != CutOrdered::leader || order.from == 0) return;
+    const TopicPartition name = partition_in(order.directory);
+    const auto found = broker_on(node)->replicas().partition(name.topic, name.partition);
+    if (run_.skips(!found || !(*found)->being_cut() || !state_.keeps_committed(name.topic),
+                   "truncations in topics that may lose committed records, or were deleted"))
+      return;
+    run_.count(rule_sets::log_steps);
+    if (order.from >= (*found)->high_watermark()) return;
+    state_.report(
+        {{.anomaly = std::string(checkers::anomaly::watermark_went_back),
+          .subject = name,
+          .sentence = checkers::say("{} truncates {} at offset {}, below its own high watermark {}",
+                                    checkers::part::Node{broker_on(node)->node_id()},
+                                    to_string(name), checkers::part::Offset{order.from},
+                                    checkers::part::Offset{(*found)->high_watermark()}),
+          .variant = "truncation"}});
   }
 
   void check_changed_logs() {

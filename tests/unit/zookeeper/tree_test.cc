@@ -106,6 +106,55 @@ TEST_CASE("the scheme auth gives a znode to the identities of its creator") {
   CHECK(begin_read(rig.state.tree, get, session, access).error == ErrorCode::ok);
 }
 
+TEST_CASE("each operation needs its own permission, and no other") {
+  using enum OpCode;
+  const std::pair<Operation, std::int32_t> needs[] = {
+      {{.code = exists, .path = "/a"}, permission::read},
+      {{.code = get_data, .path = "/a"}, permission::read},
+      {{.code = get_children, .path = "/a"}, permission::read},
+      {{.code = get_children2, .path = "/a"}, permission::read},
+      {{.code = get_all_children_number, .path = "/a"}, permission::read},
+      {{.code = get_acl, .path = "/a"}, permission::read | permission::admin},
+      {{.code = set_acl, .path = "/a", .acl = open_acl()}, permission::admin},
+      {set("/a", "x"), permission::write},
+      {zookeeper::create("/a/c"), permission::create},
+      {erase("/a/b"), permission::remove}};
+  for (const auto& [operation, needed] : needs) {
+    for (std::int32_t granted = 0; granted <= permission::all; ++granted) {
+      CAPTURE(name_of(operation.code), granted);
+      Rig rig;
+      const SessionId session = rig.open();
+      rig.send(session, zookeeper::multi({zookeeper::create("/a"), zookeeper::create("/a/b")}));
+      rig.write(session, {.code = set_acl, .path = "/a", .acl = {{granted, {"world", "anyone"}}}});
+      AccessCheck access(rig.identities);
+      const ErrorCode answer =
+          (needed & permission::read) != 0
+              ? begin_read(rig.state.tree, {.operation = operation}, session, access).error
+              : rig.write(session, operation);
+      REQUIRE(answer == ((granted & needed) != 0 ? ErrorCode::ok : ErrorCode::no_auth));
+    }
+  }
+}
+
+TEST_CASE("an operation in a multi is answered as it would be alone") {
+  Operation with_stat = create("/b");
+  with_stat.code = OpCode::create2;
+  for (const Operation& operation : {create("/b"), with_stat, set("/a", "x"), erase("/a"),
+                                     create("/s-", CreateMode::persistent_sequential)}) {
+    const auto reply_to = [](const Request& request) {
+      Rig rig;
+      const SessionId session = rig.open();
+      rig.write(session, create("/a"));
+      return rig.send(session, request).reply;
+    };
+    const Reply alone = reply_to({.operation = operation});
+    const Reply part = reply_to(multi({operation})).multi.at(0);
+    CHECK(part.code == alone.code);
+    CHECK(part.path == alone.path);
+    CHECK(part.stat == alone.stat);
+  }
+}
+
 TEST_CASE("a container is deleted after its last child, and a TTL znode after its time") {
   Rig rig;
   const SessionId session = rig.open();

@@ -151,5 +151,29 @@ TEST_CASE("promises: a cache with watches is never stale, and gets no event with
   }
 }
 
+TEST_CASE("promises: a watch is unaffected by the other watches of its client") {
+  constexpr std::array kinds{watch::data, watch::children, watch::persistent, watch::recursive};
+  RandomStream random(1);
+  WatchTable table(1 << 20);
+  std::map<std::pair<Watcher, std::string>, WatchKinds> held;
+  for (int turn = 0; turn < 2000; ++turn) {
+    const Watcher watcher = 1 + random.below(2);
+    const std::string path = watched_paths[random.below(3)];
+    const WatchKinds kind = kinds[random.below(kinds.size())];
+    WatchKinds& own = held[{watcher, path}];
+    if (random.chance({2, 3})) {
+      REQUIRE(table.add(watcher, path, kind));
+      own |= kind;
+    } else {
+      REQUIRE(table.remove(watcher, path, kind) == ((own & kind) != 0));
+      own &= static_cast<WatchKinds>(~kind);
+    }
+    for (const auto& [key, expected] : held) {
+      for (const WatchKinds one : kinds)
+        REQUIRE(table.has(key.first, key.second, one) == ((expected & one) != 0));
+    }
+  }
+}
+
 }  // namespace
 }  // namespace faultline::zookeeper

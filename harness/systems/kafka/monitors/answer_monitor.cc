@@ -61,9 +61,23 @@ void AnswerMonitor::check_offset(const OffsetAnswered& answer) {
 }
 
 void AnswerMonitor::stepped(const coordinator::Shard& shard, std::int64_t end) {
+  rests_on(Fiber::current()->id(), shard.partition(), end);
+}
+
+void AnswerMonitor::woke(const coordinator::Shard& shard, const coordinator::Step& step,
+                         coordinator::RequestId newest) {
   const Partition& partition = shard.partition();
+  auto& askers = askers_[partition.name()];
+  askers.try_emplace(newest, Fiber::current()->id());
+  for (const coordinator::RequestId request : step.woken) {
+    if (const auto asker = askers.extract(request))
+      rests_on(asker.mapped(), partition, partition.log_end_offset());
+  }
+}
+
+void AnswerMonitor::rests_on(std::uint64_t fiber, const Partition& partition, std::int64_t end) {
   if (end <= partition.high_watermark()) return;
-  std::int64_t& highest = step_ends_[Fiber::current()->id()][partition.name()];
+  std::int64_t& highest = step_ends_[fiber][partition.name()];
   highest = std::max(highest, end);
 }
 

@@ -30,6 +30,12 @@ class AnswerMonitor {
   void take(const sim::TraceEvent& traced);
   /// The calling fiber has taken a step of `shard`. Its answer rests on the records below `end`.
   void stepped(const coordinator::Shard& shard, std::int64_t end);
+  /// `step` may have given their responses to JoinGroup and SyncGroup requests that other fibers
+  /// have asked. `newest` is the last such request, which the first step after it belongs to.
+  void woke(const coordinator::Shard& shard, const coordinator::Step& step,
+            coordinator::RequestId newest);
+  /// The request ids of `shard` begin again.
+  void loaded(const coordinator::Shard& shard) { askers_.erase(shard.partition().name()); }
   /// The coordinator takes all markers of `prepared` for written.
   void completed(const coordinator::Shard& shard, const std::string& id,
                  const transaction::Transaction& prepared);
@@ -41,6 +47,7 @@ class AnswerMonitor {
   };
 
   std::int64_t committed_end(const Partition& partition) const;
+  void rests_on(std::uint64_t fiber, const Partition& partition, std::int64_t end);
   void check_offset(const OffsetAnswered& answer);
   void check_steps(const RequestAnswered& answer);
   void check_decision(bool is_current);
@@ -54,6 +61,8 @@ class AnswerMonitor {
   // The keys are the ids of the fibers that have yet to answer.
   std::map<std::uint64_t, std::map<std::string, std::int64_t>> step_ends_;
   std::map<std::uint64_t, Decision> decisions_;
+  // The fibers of waiting requests, by the name of the coordinator's log.
+  std::map<std::string, std::map<coordinator::RequestId, std::uint64_t>> askers_;
 };
 
 }  // namespace faultline::harness

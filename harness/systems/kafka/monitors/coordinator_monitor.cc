@@ -146,6 +146,7 @@ void CoordinatorMonitor::group_stepped(coordinator::Shard& shard, const coordina
   // A step sees all earlier records, so even an answer that wrote nothing rests on them.
   answers_.stepped(shard, shard.partition().log_end_offset());
   if (groups_[shard.partition().id().partition].begins(shard)) {
+    answers_.loaded(shard);
     shares_.shard_began(shard, step);
     for (const auto& [id, group] : shard.machine<group::GroupMachine>().groups())
       observe_group(shard, step, id);
@@ -153,6 +154,7 @@ void CoordinatorMonitor::group_stepped(coordinator::Shard& shard, const coordina
     shares_.group_stepped(shard, step);
     if (step.cause->kind != StepCause::share_write) observe_group(shard, step, step.cause->key);
   }
+  answers_.woke(shard, step, shard.machine<group::GroupMachine>().deferred().newest());
 }
 
 void CoordinatorMonitor::observe_group(coordinator::Shard& shard, const coordinator::Step& step,

@@ -12,18 +12,12 @@ namespace {
 // A server keeps its newest snapshot. It may also be sending an older one, and receiving a newer
 // one.
 constexpr std::ptrdiff_t snapshots_kept_max = 3;
+constexpr Duration removal_time_max = 3s;
 
 struct Leftover {
   std::string variant;
   std::string what;
 };
-
-// A log that is being created or removed has a directory and no partition. Either takes several
-// syncs in a row, which last for seconds with `disk.sync_latency = "1s"`.
-Duration removal_time_max(const Scenario& scenario) {
-  constexpr int syncs_max = 20;
-  return 3s + syncs_max * (scenario.disk.sync_latency.high + scenario.disk.write_latency.high);
-}
 
 // A file whose removal has failed remains until the next start.
 bool can_fail_removals(const FaultSpec& fault) {
@@ -76,7 +70,11 @@ Result<std::vector<Leftover>> leftovers_of(Disk& disk, Broker& broker) {
     TRY(list_leftover_segments(disk, partition->log(), leftovers));
   }
 
+  // A log that is being created or removed has a directory and no partition, for seconds if a sync
+  // takes one.
+  const bool was_changing = broker.replicas().is_changing_logs();
   for (const DirectoryEntry& entry : TRY(disk.list("", no_deadline))) {
+    if (was_changing || broker.replicas().is_changing_logs()) break;
     const bool is_log_directory =
         entry.is_directory && entry.name.find_first_of("-~") != std::string::npos;
     if (is_log_directory && !in_use.contains(entry.name))
@@ -97,8 +95,8 @@ void check_files(RunState& state, Env& env, Broker& broker) {
           "leftover files in runs with faults of disks, because a removal may have failed"))
     return;
 
-  // A leftover is reported only if it persists for all of removal_time_max().
-  const Time give_up = after(state.now(), removal_time_max(state.scenario));
+  // A leftover is reported only if it persists for all of removal_time_max.
+  const Time give_up = after(state.now(), removal_time_max);
   Result<std::vector<Leftover>> leftovers = leftovers_of(env.disk, broker);
   while (leftovers && !leftovers->empty() && state.now() < give_up &&
          sleep_until(after(env.clock.now(), 100ms))) {

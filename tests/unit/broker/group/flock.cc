@@ -37,6 +37,7 @@ Flock::Flock(std::uint64_t seed) : is_cooperative_(seed % 2 == 0), members_(1 + 
   random = RandomStream(seed);
   config.group_consumer_session_timeout_ms = 10'000;
   config.offsets_retention_check_interval_ms = 1000;
+  if (seed % 3 == 0) config.offsets_retention_minutes = 0;
   add_partitions("u", 2);
   fail_over();
   for (std::size_t i = 0; i < members_.size(); ++i) {
@@ -52,12 +53,13 @@ void Flock::disturb() {
       if (one.runs) stop(one);
       return start(one);
     case 2: return resubscribe(one);
-    case 3: return pass(random.between(0s, random.chance({1, 6}) ? 12s : 2s));
+    case 3: return wait(random.between(0s, random.chance({1, 6}) ? 12s : 2s));
     case 4: return grow_topic();
     case 5: return random.chance({1, 3}) ? replace_coordinator() : compact();
     case 6: return send_commit(one);
     case 7: return deliver_commit();
     case 8: return transact();
+    case 9: return commit_in_part();
     default: act(one, /*may_fail=*/true);
   }
 }
@@ -301,6 +303,36 @@ void Flock::take_sync(Member& one) {
   // A cooperative member that has to give a partition up joins again.
   one.phase = std::ranges::includes(given, one.owned) ? Member::stable : Member::out;
   own(one, given);
+}
+
+// Offsets expire only while time passes. Nobody knows what the members of a classic group will
+// subscribe to after its rebalance (KIP-211).
+void Flock::wait(Duration time) {
+  const auto is_rebalancing = [this] {
+    return state().starts_with("classic") && state().ends_with("Rebalance");
+  };
+  const bool was_rebalancing = is_rebalancing();
+  const int generation = was_rebalancing ? machine->groups().at("g").classic->generation() : 0;
+  Owned committed = partitions_of({"t", "u"});
+  std::erase_if(committed, [this](const TopicPartition& one) { return offset(one) < 0; });
+
+  pass(time);
+  const bool is_same_rebalance = was_rebalancing && is_rebalancing() &&
+                                 machine->groups().at("g").classic->generation() == generation;
+  for (const TopicPartition& partition : committed)
+    promise(!is_same_rebalance || offset(partition) >= 0, "no offset expires during a rebalance");
+}
+
+// One request has an offset that is accepted, and one with too much metadata.
+void Flock::commit_in_part() {
+  const Member& one = members_[random.below(members_.size())];
+  const TopicPartition refused{"u", 1};
+  const std::int64_t before = offset(refused, /*require_stable=*/true);
+  const std::string too_long(static_cast<std::size_t>(config.offset_metadata_max_bytes) + 1, 'x');
+  const protocol::OffsetCommitRequest request{
+      "g", one.epoch, one.id, {}, -1, {{"u", {{0, ++last_offset_, 7, ""}, {1, 1, 7, too_long}}}}};
+  step([&](Step& taken) { return machine->commit(taken, request, 9); });
+  promise(offset(refused, /*require_stable=*/true) == before, "a refused offset changes nothing");
 }
 
 void Flock::send_commit(const Member& one) {

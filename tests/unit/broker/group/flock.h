@@ -75,8 +75,10 @@ class Flock : public Rig {
   void assign(const protocol::JoinGroupResponse& response, protocol::SyncGroupRequest& request);
   void take_sync(Member& one);
 
+  void wait(Duration time);
   void send_commit(const Member& one);
   void deliver_commit();
+  void commit_in_part();
   void transact();
 
   const bool is_cooperative_;

@@ -112,6 +112,16 @@ TEST_CASE_METHOD(
   CHECK(pass(2100) == "4:a=3");
 }
 
+TEST_CASE_METHOD(FilteredLog,
+                 "compaction: a record with the key of a marker supersedes no marker") {
+  const bool commits = GENERATE(true, false);
+  transaction("a=1", commits);
+  const protocol::Record marker = protocol::read_records(batches.back())->front();
+  add(keyed_batch(std::string(as_text(marker.key->bytes())) + "=1"));
+  for (const std::int64_t now_ms : {0, 1000}) pass(now_ms);
+  CHECK(protocol::read_marker(batches[1]) == protocol::MarkerRecord{.commit = commits});
+}
+
 TEST_CASE_METHOD(FilteredLog, "compaction: a copy of the log has the same producer state") {
   for (std::int32_t i = 0; i < 7; ++i)
     add(keyed_batch("a=1", {.producer_id = 7, .producer_epoch = 0, .base_sequence = i}));
