@@ -88,7 +88,7 @@ FindingEvidence evidence_of(const checkers::Finding& finding, const RunResult& r
 
 const Explainer& of_cluster(const Scenario& scenario) {
   static const Explainer general;
-  return has_brokers(scenario) ? *cluster().system().explainer() : general;
+  return has_brokers(scenario) ? *cluster().system().reporting().explainer() : general;
 }
 
 class ApplicationExplainer final : public Explainer {

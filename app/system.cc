@@ -70,7 +70,7 @@ bool ApplicationSystem::can_reach(const Probe& probe, const Scenario& scenario) 
                                 probe.name == takeover_probe.name ||
                                 kind_with_probe(probe.name) != nullptr;
   return probe.on_client ? is_request_probe == has_programs(scenario)
-                         : cluster_.can_reach(probe, scenario);
+                         : cluster_.targeting().can_reach(probe, scenario);
 }
 
 Result<> ApplicationSystem::prepare(const Scenario& scenario) const {
@@ -116,7 +116,7 @@ std::vector<std::string> ApplicationSystem::settings_in_words(const Scenario& sa
     if (!program.writes.empty()) words.emplace_back(name_of(program.guarantee));
   }
 
-  std::ranges::move(cluster_.settings_in_words(sampled), std::back_inserter(words));
+  std::ranges::move(cluster_.reporting().settings_in_words(sampled), std::back_inserter(words));
   return words;
 }
 

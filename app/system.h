@@ -10,7 +10,12 @@
 
 namespace faultline::harness {
 
-class ApplicationSystem : public System {
+class ApplicationSystem : public System,
+                          public Targeting,
+                          public Hosting,
+                          public Shrinking,
+                          public Hunting,
+                          public Reporting {
  public:
   ApplicationSystem();
 
@@ -31,42 +36,48 @@ class ApplicationSystem : public System {
 
   void sample(SampledScenario& drawn) const override { cluster_.sample(drawn); }
   std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override {
-    return cluster_.external_programs(scenario);
+    return cluster_.hosting().external_programs(scenario);
   }
   bool is_forkable(const Scenario& scenario) const override {
-    return cluster_.is_forkable(scenario);
+    return cluster_.hosting().is_forkable(scenario);
   }
   std::vector<std::string_view> request_names(const Scenario& scenario) const override {
-    return cluster_.request_names(scenario);
+    return cluster_.targeting().request_names(scenario);
   }
-  std::string_view request_in(Bytes head) const override { return cluster_.request_in(head); }
+  std::string_view request_in(Bytes head) const override {
+    return cluster_.targeting().request_in(head);
+  }
   Result<std::vector<std::string>> fit_to_real_servers(Scenario& scenario) const override {
-    return cluster_.fit_to_real_servers(scenario);
+    return cluster_.hosting().fit_to_real_servers(scenario);
   }
-  std::vector<Division> divisions() const override { return cluster_.divisions(); }
+  std::vector<Division> divisions() const override { return cluster_.shrinking().divisions(); }
   std::vector<std::string> needs(const Scenario& drawn) const override {
-    return cluster_.needs(drawn);
+    return cluster_.shrinking().needs(drawn);
   }
   bool may_shrink_to(const Scenario& smaller, const Scenario& scenario,
                      std::string_view rule) const override {
-    return cluster_.may_shrink_to(smaller, scenario, rule);
+    return cluster_.shrinking().may_shrink_to(smaller, scenario, rule);
   }
   void drop_requirements(Scenario& scenario) const override {
-    cluster_.drop_requirements(scenario);
+    cluster_.shrinking().drop_requirements(scenario);
   }
-  void forbid_loss(Scenario& scenario) const override { cluster_.forbid_loss(scenario); }
+  void forbid_loss(Scenario& scenario) const override {
+    cluster_.shrinking().forbid_loss(scenario);
+  }
   bool promises_timing(const Scenario& scenario) const override {
-    return cluster_.promises_timing(scenario);
+    return cluster_.hunting().promises_timing(scenario);
   }
   std::uint64_t event_cost(const Scenario& scenario) const override {
-    return cluster_.event_cost(scenario);
+    return cluster_.hunting().event_cost(scenario);
   }
-  void add_usual_faults(Scenario& scenario) const override { cluster_.add_usual_faults(scenario); }
+  void add_usual_faults(Scenario& scenario) const override {
+    cluster_.hunting().add_usual_faults(scenario);
+  }
   std::vector<reports::Row> conditions(const Scenario& scenario) const override {
-    return cluster_.conditions(scenario);
+    return cluster_.reporting().conditions(scenario);
   }
   std::vector<reports::Row> setup_rows(const Scenario& drawn) const override {
-    return cluster_.setup_rows(drawn);
+    return cluster_.reporting().setup_rows(drawn);
   }
 
  private:

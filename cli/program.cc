@@ -8,7 +8,7 @@
 #include "cli/testing/options.h"
 #include "harness/programs/history/system.h"
 #include "harness/programs/presets.h"
-#include "harness/systems/kafka/system.h"
+#include "harness/systems/broker/system.h"
 #include "harness/systems/operations/system.h"
 #include "harness/systems/zookeeper/system.h"
 #include "version.inc"

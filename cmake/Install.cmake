@@ -68,4 +68,4 @@ function(faultline_install)
   install(TARGETS faultline)
 endfunction()
 
-faultline_install(commands kafka property asio linearizability isolation)
+faultline_install(commands broker_system property asio linearizability isolation)

@@ -16,6 +16,13 @@ void add_settings_in_words(const Node& table, std::vector<std::string>& words) {
   }
 }
 
+template <class Interface>
+const Interface& own_or_default(const System& system) {
+  static const Interface defaults;
+  const auto* const own = dynamic_cast<const Interface*>(&system);
+  return own != nullptr ? *own : defaults;
+}
+
 }  // namespace
 
 std::vector<std::uint64_t> Deployment::abstract_states() const {
@@ -35,7 +42,13 @@ System::System(Catalog catalog) : catalog_(std::move(catalog)) {
   checkers::register_rules(catalog_.rules);
 }
 
-void System::add_usual_faults(Scenario& scenario) const {
+const Targeting& System::targeting() const { return own_or_default<Targeting>(*this); }
+const Hosting& System::hosting() const { return own_or_default<Hosting>(*this); }
+const Shrinking& System::shrinking() const { return own_or_default<Shrinking>(*this); }
+const Hunting& System::hunting() const { return own_or_default<Hunting>(*this); }
+const Reporting& System::reporting() const { return own_or_default<Reporting>(*this); }
+
+void Hunting::add_usual_faults(Scenario& scenario) const {
   using enum FaultKind;
   const Topology topology = topology_of(scenario);
   scenario.chaos = {.from = scenario.duration / 10};
@@ -43,14 +56,14 @@ void System::add_usual_faults(Scenario& scenario) const {
                                slow_network, slow_disk}) {
     FaultFamily family;
     family.every = std::max<Duration>(scenario.duration / 2, 1ms);
-    if (!miss_of(*this, topology, kind, family))
+    if (!miss_of(*scenario.system, topology, kind, family))
       scenario.chaos.families.emplace(info_of(kind).name, family);
   }
 }
 
-std::vector<std::string> System::settings_in_words(const Scenario& sampled) const {
+std::vector<std::string> Reporting::settings_in_words(const Scenario& sampled) const {
   Spec stated = sampled.spec;
-  Spec standard = default_spec();
+  Spec standard = sampled.system->default_spec();
   Fields fields;
   Fields defaults;
   stated.add_to(fields);
@@ -81,12 +94,12 @@ RunResult System::run(const SampledScenario& sampled, const RunOptions& options)
   return result;
 }
 
-Result<std::vector<std::string>> System::fit_to_real_servers(Scenario& scenario) const {
+Result<std::vector<std::string>> Hosting::fit_to_real_servers(Scenario& scenario) const {
   scenario.real->runs_nodes = true;
   return std::vector<std::string>();
 }
 
-std::vector<reports::Row> System::conditions(const Scenario& scenario) const {
+std::vector<reports::Row> Reporting::conditions(const Scenario& scenario) const {
   if (!scenario.real) return {};
   return real_conditions(scenario, "checks that read the memory of a server");
 }
@@ -106,7 +119,7 @@ void resolve_paths(Scenario& scenario, const std::string& folder) {
     if (property.command.words.empty() || property.directory.starts_with('/')) continue;
     property.directory = property.directory.empty() ? folder : folder + "/" + property.directory;
   }
-  scenario.system->resolve_paths(scenario, folder);
+  scenario.system->hosting().resolve_paths(scenario, folder);
 }
 
 ExternalProgram property_program(const std::vector<std::string>& words,
@@ -118,7 +131,7 @@ ExternalProgram property_program(const std::vector<std::string>& words,
 }
 
 std::vector<ExternalProgram> external_programs_of(const Scenario& scenario) {
-  std::vector<ExternalProgram> programs = scenario.system->external_programs(scenario);
+  std::vector<ExternalProgram> programs = scenario.system->hosting().external_programs(scenario);
   for (const Property& property : scenario.properties) {
     if (!property.command.words.empty())
       programs.push_back(property_program(property.command.words, property.directory));

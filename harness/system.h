@@ -3,15 +3,14 @@
 //
 // A System describes one kind of system, such as Kafka or your own. It is immutable, and interprets
 // scenarios. A Deployment is an instance of that system in one run. Three functions are required:
-// topology(), deploy() and Deployment::check(). Each optional function adds a feature. The design
-// follows Jepsen's DB, Client and Checker, and FoundationDB's workloads.
+// topology(), deploy() and Deployment::check(). A system that has more to say also derives from
+// some of optional_interfaces.h. The design follows Jepsen's DB, Client and Checker, and
+// FoundationDB's workloads.
 // docs/testing/your-own-system.md is the tutorial.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -19,18 +18,15 @@
 
 #include "base/bug.h"
 #include "base/probe.h"
-#include "base/random.h"
-#include "base/result.h"
 #include "checkers/rules.h"
 #include "harness/faults/topology.h"
+#include "harness/optional_interfaces.h"
 #include "harness/scenario/built_in_file.h"
 #include "harness/scenario/scenario.h"
-#include "reports/capture/capture.h"
 #include "reports/row.h"
 
 namespace faultline::harness {
 
-class Explainer;
 class Run;
 struct SampledScenario;
 struct RunOptions;
@@ -111,38 +107,6 @@ struct Catalog {
   const Probe* find_probe(std::string_view name) const;
 };
 
-/// One way for the shrinker to divide a sampled scenario into parts.
-struct Division {
-  /// The name of the parts. The division "clients" must have the clients of the Topology, in the
-  /// same order.
-  std::string_view name;
-  std::size_t (*count)(const Scenario& scenario);
-  /// Returns the scenario without the parts whose entry in `out` is true. Requires: out.size() ==
-  /// count(scenario).
-  Scenario (*without)(Scenario scenario, const std::vector<bool>& out);
-};
-
-/// Removes the items whose entry in `out` is true.
-template <class T>
-void erase_marked(std::vector<T>& items, const std::vector<bool>& out) {
-  for (std::size_t i = out.size(); i-- > 0;) {
-    if (out[i]) items.erase(items.begin() + static_cast<std::ptrdiff_t>(i));
-  }
-}
-
-/// A program on this machine that a scenario starts. It is shown to the user before a scenario from
-/// a report may run it.
-struct ExternalProgram {
-  /// Everything that determines the program's behaviour: its command, directory, variables and
-  /// files.
-  std::string description;
-  /// False if the scenario switches off the isolation that such a program otherwise has from this
-  /// machine's network and files.
-  bool is_isolated = true;
-
-  bool operator==(const ExternalProgram&) const = default;
-};
-
 class System {
  public:
   explicit System(Catalog catalog = {});
@@ -165,110 +129,25 @@ class System {
   virtual Spec default_spec() const { return {}; }
   /// Reports problems in the system's tables.
   virtual void check(const Scenario& /*scenario*/, Problems& /*problems*/) const {}
-  /// Makes the paths in the system's tables absolute. `folder` is that of the scenario's file.
-  virtual void resolve_paths(Scenario& /*scenario*/, const std::string& /*folder*/) const {}
   /// Turns the ranges in the system's tables into the values for one seed.
   virtual void sample(SampledScenario& /*drawn*/) const {}
 
-  /// Whether any node of the scenario has this probe of the catalog in its code.
-  virtual bool can_reach(const Probe& probe, const Scenario& scenario) const {
-    return probe.on_client || !scenario.real;
-  }
-  /// Called once before the runs of a command. Their processes inherit what this function computes.
-  /// Errors: a message for the user.
-  virtual Result<> prepare(const Scenario& /*scenario*/) const { return {}; }
-  /// Returns the programs that the scenario starts. They must all be listed, or a scenario from a
-  /// report could run them without the user's consent.
-  virtual std::vector<ExternalProgram> external_programs(const Scenario& /*scenario*/) const {
-    return {};
-  }
-  /// Returns a saved failure with its faults at other occurrences of their requests, for seed 1.
-  /// Requires: prepare() has succeeded.
-  virtual std::vector<Scenario> retargeted(const Scenario& /*saved*/) const { return {}; }
-  /// Returns whether fork() copies a whole run. If not, each branch of a run is run from the start.
-  virtual bool is_forkable(const Scenario& /*scenario*/) const { return true; }
-  /// Returns the requests that a fault can hold back. The list is empty if requests cannot be
-  /// recognised in the system's traffic.
-  virtual std::vector<std::string_view> request_names(const Scenario& /*scenario*/) const {
-    return {};
-  }
-  /// Returns the name of the request that begins with these bytes, or an empty string if none does.
-  virtual std::string_view request_in(Bytes /*head*/) const { return {}; }
-
-  /// Removes from the system's own tables what only the simulator can do, for `run --real`.
-  /// Returns: the names of those parts. Errors: unsupported, if what is left would not be the same
-  /// test. The detail is a message for the user.
-  /// By default nothing is removed, and each server's function runs in a process of its own.
-  virtual Result<std::vector<std::string>> fit_to_real_servers(Scenario& scenario) const;
-
-  // --- shrinking ---
-
-  /// Returns what the shrinker may remove besides faults, settings and branches, the most promising
-  /// first.
-  virtual std::vector<Division> divisions() const { return {}; }
-  /// Describes the system's own parts of a sampled scenario in words: "3 brokers".
-  virtual std::vector<std::string> needs(const Scenario& /*drawn*/) const { return {}; }
-  /// Returns whether a violation of `rule` in `smaller` can be the same failure as in `scenario`.
-  virtual bool may_shrink_to(const Scenario& /*smaller*/, const Scenario& /*scenario*/,
-                             std::string_view /*rule*/) const {
-    return true;
-  }
-  /// `copy` was written and read back. Gives it what no scenario file has, such as passwords.
-  virtual void copy_unwritten(const Scenario& /*original*/, Scenario& /*copy*/) const {}
-  /// Removes the requirements that only check whether a run has tested enough.
-  virtual void drop_requirements(Scenario& /*scenario*/) const {}
-  /// Changes the scenario so that any data loss is a failure, even if it breaks no promise. The
-  /// events of a run do not change.
-  virtual void forbid_loss(Scenario& /*scenario*/) const {}
-
-  // --- hunting ---
-
-  /// Returns whether the scenario sets a bound on a time or a rate. Such a bound holds only for the
-  /// stated faults, so a hunt adds no faults.
-  virtual bool promises_timing(const Scenario& /*scenario*/) const { return false; }
-  /// Returns the cost of one event of this scenario, relative to an ordinary event. A hunt gives
-  /// each profile the same share of the total cost.
-  virtual std::uint64_t event_cost(const Scenario& /*scenario*/) const { return 1; }
-  /// Changes the rates of clients, the actions of admins or the settings of `sampled`, which is a
-  /// sample of `profile`.
-  virtual void vary_workload(const Scenario& /*profile*/, Scenario& /*sampled*/,
-                             RandomStream& /*random*/) const {}
-  /// Returns the profiles that a built-in file expands to. Their names begin with the name of the
-  /// file.
-  virtual std::vector<Scenario> variants_of(const Scenario& profile) const { return {profile}; }
-  /// Returns the name of a program that the built-in profile needs but that is not installed, or an
-  /// empty string.
-  virtual std::string missing_program(const Scenario& /*profile*/) const { return {}; }
-  /// Adds the faults that the system should survive to a scenario that has no faults. Default:
-  /// crashes, pauses and partitions.
-  virtual void add_usual_faults(Scenario& scenario) const;
-
-  // --- reports ---
-
-  /// Reads the system's messages from the bytes of its connections, for the page.
-  virtual reports::Decoder decoder() const { return reports::decode_as_bytes; }
-  /// Describes the settings of a sampled scenario: "brokers=3". By default, lists the plain values
-  /// in the system's own tables that differ from their defaults.
-  virtual std::vector<std::string> settings_in_words(const Scenario& sampled) const;
-  /// Returns what a reader must know before trusting the metrics of a run: whose behaviour the run
-  /// shows, and which timeouts are shorter than in production. Every report has these rows.
-  virtual std::vector<reports::Row> conditions(const Scenario& scenario) const;
-  /// Returns the rows that `run --verbose` prints for a sampled scenario, in addition to its nodes
-  /// and settings.
-  virtual std::vector<reports::Row> setup_rows(const Scenario& /*drawn*/) const { return {}; }
-  /// Returns an explainer for causal chains and pages that need more than the system's events
-  /// (why/explainer.h). nullptr selects the general explainer.
-  virtual const Explainer* explainer() const { return nullptr; }
-
   /// Executes one run. Only an adapter for code that builds its own world overrides this function.
   virtual RunResult run(const SampledScenario& sampled, const RunOptions& options) const;
+
+  // Each returns the system itself if it derives from that interface, or else the defaults.
+  const Targeting& targeting() const;
+  const Hosting& hosting() const;
+  const Shrinking& shrinking() const;
+  const Hunting& hunting() const;
+  const Reporting& reporting() const;
 
  private:
   const Catalog catalog_;
 };
 
-/// Returns the rows of System::conditions() for a real run. `unchecked` names the checks that need
-/// the simulator. Requires: scenario.real is set.
+/// Returns the rows of Reporting::conditions() for a real run. `unchecked` names the checks that
+/// need the simulator. Requires: scenario.real is set.
 std::vector<reports::Row> real_conditions(const Scenario& scenario, const std::string& unchecked);
 
 /// Makes the paths of the properties and of the system's tables absolute. `folder` is that of the

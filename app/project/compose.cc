@@ -7,7 +7,7 @@
 
 #include "base/shell_quote.h"
 #include "base/text.h"
-#include "harness/systems/kafka/assess/input/yaml.h"
+#include "harness/systems/broker/assess/input/yaml.h"
 
 namespace faultline::harness {
 namespace {

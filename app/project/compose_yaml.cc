@@ -1,6 +1,6 @@
 #include "app/project/compose_yaml.h"
 
-#include "harness/systems/kafka/assess/input/yaml.h"
+#include "harness/systems/broker/assess/input/yaml.h"
 
 namespace faultline::harness {
 namespace {

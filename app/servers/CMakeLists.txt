@@ -22,7 +22,7 @@ app_server(rabbitmq LIBS PkgConfig::rabbitmq)
 app_server(nats LIBS PkgConfig::nats PkgConfig::nettle)
 app_server(schema-registry)
 app_server(zookeeper DEPS zookeeper_server)
-app_server(kafka DEPS kafka)
+app_server(kafka DEPS broker_system)
 
 string(REGEX REPLACE "([^;]+);?" "FAULTLINE_SERVER(\\1_kind)\n" rows "${folders}")
 string(REPLACE "-" "_" rows "${rows}")

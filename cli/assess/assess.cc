@@ -16,7 +16,7 @@
 #include "harness/faults/words.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/scenario/text_values.h"
-#include "harness/systems/kafka/assess/model.h"
+#include "harness/systems/broker/assess/model.h"
 
 namespace faultline::cli {
 namespace {
@@ -155,7 +155,7 @@ class AssessCommand {
     faults_ = TRY(chosen_faults(options_.faults));
 
     const harness::Scenario model = TRY(harness::assess::model_of(assessment_.setup));
-    assessment_.model = model.system->conditions(model);
+    assessment_.model = model.system->reporting().conditions(model);
     std::ranges::move(model_rows(assessment_.setup, model), std::back_inserter(assessment_.model));
 
     std::vector<std::string> impossible;

@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "harness/systems/kafka/assess/fixes.h"
-#include "harness/systems/kafka/assess/input/setup_reader.h"
-#include "harness/systems/kafka/assess/risks.h"
+#include "harness/systems/broker/assess/fixes.h"
+#include "harness/systems/broker/assess/input/setup_reader.h"
+#include "harness/systems/broker/assess/risks.h"
 #include "reports/row.h"
 
 namespace faultline::cli {

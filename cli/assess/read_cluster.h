@@ -4,7 +4,7 @@
 #include <string>
 
 #include "cli/admin/admin_command.h"
-#include "harness/systems/kafka/assess/input/settings_file.h"
+#include "harness/systems/broker/assess/input/settings_file.h"
 
 namespace faultline::cli {
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "cli/assess/assess.h"
-#include "harness/systems/kafka/assess/input/setup_reader.h"
+#include "harness/systems/broker/assess/input/setup_reader.h"
 
 namespace faultline::cli {
 

@@ -92,7 +92,7 @@ Result<std::vector<harness::Scenario>> chosen_profiles(const harness::System& sy
   for (harness::Scenario& profile : harness::built_in_profiles(system)) {
     const auto names_it = [&](const std::string& word) { return selects_profile(word, profile); };
     if (!focus.empty() && std::ranges::none_of(focus, names_it)) continue;
-    const std::string program = system.missing_program(profile);
+    const std::string program = system.hunting().missing_program(profile);
     if (program.empty()) {
       chosen.push_back(std::move(profile));
       continue;
@@ -148,14 +148,15 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
         TRY(load_scenario(options.program, file, settings, options.allows_commands));
     if (stated.system != &system)
       return Error(Errc::invalid_argument, "--focus " + file + ": one hunt tests one system");
-    TRY(system.prepare(stated));
+    TRY(system.hosting().prepare(stated));
     profiles.push_back(stated);
     if (harness::has_faults(stated)) continue;
-    system.add_usual_faults(profiles.back());
-    fmt::print(
-        stderr, "{} has no faults, so the hunt samples from {} usual families{}\n", file,
-        profiles.back().chaos.families.size(),
-        system.promises_timing(stated) ? "; its bounds on times and rates are not checked" : "");
+    system.hunting().add_usual_faults(profiles.back());
+    fmt::print(stderr, "{} has no faults, so the hunt samples from {} usual families{}\n", file,
+               profiles.back().chaos.families.size(),
+               system.hunting().promises_timing(stated)
+                   ? "; its bounds on times and rates are not checked"
+                   : "");
   }
 
   for (harness::Scenario& profile : profiles) {

@@ -336,12 +336,12 @@ std::optional<RunTotals> run_variants(const RunOptions& options, RunInput& input
   if (!saved.retarget_from) return totals;
   // The file may have been copied from another checkout, and still name that one.
   for (const harness::ExternalProgram& program :
-       saved.system->external_programs(saved) | std::views::take(1))
+       saved.system->hosting().external_programs(saved) | std::views::take(1))
     fmt::print(stderr, "{} tests: {}\n", input.file,
                program.description.substr(0, program.description.find('\n')));
 
   double seconds = totals ? totals->seconds : 0;
-  for (const harness::Scenario& scenario : saved.system->retargeted(saved)) {
+  for (const harness::Scenario& scenario : saved.system->targeting().retargeted(saved)) {
     if (is_decided(totals)) break;
     if (catches_ctrl_c && !interruption) interruption.emplace();
     RunInput variant = input;
@@ -402,7 +402,7 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
                     nlohmann::ordered_json& json) {
   const harness::Campaign& campaign = totals.campaign;
   RunOutput output{.metrics = campaign.rows(totals.seconds)};
-  output.conditions = input.failure.scenario.system->conditions(input.failure.scenario);
+  output.conditions = input.failure.scenario.system->reporting().conditions(input.failure.scenario);
   if (!input.failure.hash.empty() && !totals.interrupted)
     output.notes = comparison_with_report(input.failure, campaign.report(input.failure.seed));
 

@@ -60,10 +60,11 @@ std::string verdict_line(std::FILE* to, const harness::Campaign& campaign) {
 std::string sampled_text(const harness::Scenario& scenario, std::uint64_t seed) {
   const harness::Scenario sampled = harness::sample(scenario, seed).scenario;
   const harness::Topology topology = harness::topology_of(sampled);
-  std::vector<reports::Row> rows = sampled.system->setup_rows(sampled);
+  std::vector<reports::Row> rows = sampled.system->reporting().setup_rows(sampled);
   rows.insert(rows.begin(), reports::list_row("servers", topology.servers));
   rows.push_back(reports::list_row("clients", topology.clients));
-  rows.push_back(reports::list_row("settings", sampled.system->settings_in_words(sampled)));
+  rows.push_back(
+      reports::list_row("settings", sampled.system->reporting().settings_in_words(sampled)));
   rows.push_back({"faults", fault_rates(sampled)});
   return fmt::format("seed {} of {} has this setup, for {}:\n{}", seed, sampled.name,
                      harness::format_duration(sampled.duration), reports::rows_text(rows));

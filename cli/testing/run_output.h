@@ -24,7 +24,7 @@ std::string sampled_text(const harness::Scenario& scenario, std::uint64_t seed);
 /// The output after the first line.
 struct RunOutput {
   std::vector<reports::Row> metrics{};
-  /// The rows from System::conditions(). They are shortened only to make space for a cause.
+  /// The rows from Reporting::conditions(). They are shortened only to make space for a cause.
   std::vector<reports::Row> conditions{};
   std::vector<reports::Row> notes{};  // Notes contain file names, so they are never shortened.
   // The following fields describe the displayed seed. They are empty if no seed is displayed.

@@ -149,7 +149,7 @@ Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::
 }
 
 bool prepare_runs(const harness::Scenario& scenario) {
-  const Result<> ready = scenario.system->prepare(scenario);
+  const Result<> ready = scenario.system->hosting().prepare(scenario);
   if (!ready) fmt::print(stderr, "{}: {}\n", scenario.name, ready.error().detail);
   return ready.has_value();
 }

@@ -29,7 +29,7 @@ Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::
 /// for an unknown name.
 Result<> add_bugs(harness::Scenario& scenario, std::span<const std::string> names);
 
-/// Calls System::prepare(). Prints a message and returns false if the scenario cannot be run.
+/// Calls Hosting::prepare(). Prints a message and returns false if the scenario cannot be run.
 bool prepare_runs(const harness::Scenario& scenario);
 
 struct InputFile {

@@ -45,7 +45,7 @@ std::string origin_text(const harness::Failure& failure) {
 }
 
 std::string conditions_text(const harness::Scenario& scenario) {
-  const std::vector<reports::Row> rows = scenario.system->conditions(scenario);
+  const std::vector<reports::Row> rows = scenario.system->reporting().conditions(scenario);
   return rows.empty() ? "" : "\n" + reports::rows_text(rows);
 }
 

@@ -28,7 +28,8 @@ ExitCode why(const WhyOptions& options);
 Result<harness::Failure> investigate_in_terminal(harness::Failure failure,
                                                  harness::InvestigateOptions options);
 
-/// Returns an empty line followed by System::conditions(), or nothing if there are no conditions.
+/// Returns an empty line followed by Reporting::conditions(), or nothing if there are no
+/// conditions.
 std::string conditions_text(const harness::Scenario& scenario);
 
 /// Describes the failure's origin and lists the parts of its scenario that survived shrinking. The

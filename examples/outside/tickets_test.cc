@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "harness/systems/kafka/property/check.h"
+#include "harness/systems/broker/property/check.h"
 #include "simulated_io.h"
 
 using namespace faultline;

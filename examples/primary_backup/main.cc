@@ -80,7 +80,7 @@ class RegisterDeployment : public harness::Deployment {
   std::int64_t last_value_ = 0;
 };
 
-class RegisterSystem : public harness::System {
+class RegisterSystem : public harness::System, public harness::Reporting {
  public:
   RegisterSystem() : System({.bugs = {&stale_read}}) {}
 

@@ -72,7 +72,7 @@ bool run_branches_from_start(const Scenario& scenario, std::uint64_t seed,
 bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const Branching& branching,
                   const PoolEvents& events) {
   if (branching.branches.empty()) return true;
-  if (!scenario.system->is_forkable(scenario))
+  if (!scenario.system->hosting().is_forkable(scenario))
     return run_branches_from_start(scenario, seed, branching, events);
 
   SharedQueue queue;

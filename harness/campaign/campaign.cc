@@ -472,7 +472,7 @@ nlohmann::ordered_json Campaign::json(double wall_seconds) const {
                               {"seeds_not_run", seeds_left_},
                               {"wall_seconds", wall_seconds},
                               {"seeds", nlohmann::ordered_json::array()}};
-  for (const reports::Row& row : scenario_.system->conditions(scenario_))
+  for (const reports::Row& row : scenario_.system->reporting().conditions(scenario_))
     json["conditions"][row.label] = row.text;
   for (const auto& [seed, report] : reports_) json["seeds"].push_back(public_json(report));
   return json;
@@ -491,7 +491,7 @@ reports::Overview Campaign::overview(double wall_seconds, std::string command) c
       .headline = metrics,
       .failed = code != ExitCode::ok && code != ExitCode::interrupted,
       .warns = code == ExitCode::interrupted || seed_to_show() != nullptr,
-      .conditions = reports::facts_of(scenario_.system->conditions(scenario_)),
+      .conditions = reports::facts_of(scenario_.system->reporting().conditions(scenario_)),
       .facts = reports::facts_of(facts),
       .command = std::move(command),
       .statistics = statistics_};

@@ -263,7 +263,7 @@ void Nemesis::inject_on(std::size_t index, const std::vector<std::string>& names
 void Nemesis::await_request(std::size_t index, const std::vector<std::string>& names) {
   const FaultSpec& fault = scenario_.faults[index];
   const auto is_chosen = [this, &fault](Bytes head) {
-    const std::string_view name = scenario_.system->request_in(head);
+    const std::string_view name = scenario_.system->targeting().request_in(head);
     return !ceased_ && !name.empty() && (fault.request.empty() || name == fault.request);
   };
   const auto on_chosen = [this, index](sim::NodeId sender) {

@@ -40,8 +40,8 @@ struct Profile {
   /// Returns the work in events, because event counts are the same on every machine and seconds are
   /// not. A profile with timing guarantees has few distinct runs, so its work counts several times.
   std::uint64_t work() const {
-    const std::uint64_t weight = scenario->system->event_cost(*scenario) *
-                                 (scenario->system->promises_timing(*scenario) ? 4 : 1);
+    const std::uint64_t weight = scenario->system->hunting().event_cost(*scenario) *
+                                 (scenario->system->hunting().promises_timing(*scenario) ? 4 : 1);
     return weight * planned * (finished == 0 ? guess() : events / finished);
   }
 };
@@ -55,12 +55,13 @@ class Hunt {
       profiles_.push_back({&profile, Corpus(options.corpus, profile)});
       tally_.states.insert(profiles_.back().corpus.states().begin(),
                            profiles_.back().corpus.states().end());
-      for (const reports::Row& row : profile.system->conditions(profile))
+      for (const reports::Row& row : profile.system->reporting().conditions(profile))
         tally_.add_condition(row.label, row.text);
       for (const checkers::Rule& rule : profile.system->catalog().rules)
         tally_.own_rules.emplace(rule.anomaly);
       for (const Probe* probe : profile.system->catalog().probes) {
-        if (profile.system->can_reach(*probe, profile)) tally_.probes[std::string(probe->name)];
+        if (profile.system->targeting().can_reach(*probe, profile))
+          tally_.probes[std::string(probe->name)];
       }
     }
 

@@ -31,7 +31,7 @@ class Mutation {
     if (donors_.empty()) return;
     const harness::FaultSpec donor = any_of(donors_);
     if (!is_of_family(donor)) return sample_again(donor);
-    if (profile_.system->promises_timing(profile_)) return;
+    if (profile_.system->hunting().promises_timing(profile_)) return;
     switch (random_.below(5)) {
       case 0: return add(donor);
       case 1: return add(targeted(donor, probes));

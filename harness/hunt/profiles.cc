@@ -17,7 +17,7 @@ std::vector<Scenario> built_in_profiles(const System& system) {
     ReadScenario read =
         read_scenario(system, file.text, std::filesystem::path(file.path).stem().string());
     ENSURE(read.problems.empty());
-    for (Scenario& variant : system.variants_of(read.scenario))
+    for (Scenario& variant : system.hunting().variants_of(read.scenario))
       profiles.push_back(std::move(variant));
   }
 
@@ -30,7 +30,7 @@ std::vector<Scenario> built_in_profiles(const System& system) {
 
   Scenario usual(system);
   usual.name = "usual-faults";
-  system.add_usual_faults(usual);
+  system.hunting().add_usual_faults(usual);
   return {usual};
 }
 

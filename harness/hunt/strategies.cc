@@ -18,8 +18,8 @@ constexpr std::int64_t swarm_families_max = 6;
 }  // namespace
 
 void vary_workload(const Scenario& profile, Scenario& sampled, RandomStream& random) {
-  if (!profile.swarm.empty() && !profile.system->promises_timing(profile))
-    profile.system->vary_workload(profile, sampled, random);
+  if (!profile.swarm.empty() && !profile.system->hunting().promises_timing(profile))
+    profile.system->hunting().vary_workload(profile, sampled, random);
 }
 
 Attempt sample_random(const harness::Scenario& profile, std::uint64_t seed) {
@@ -38,7 +38,7 @@ Attempt sample_swarm(const harness::Scenario& profile, std::uint64_t seed) {
     families.erase(std::next(families.begin(), random.between(0, std::ssize(families) - 1)));
   // The chosen families together inject faults about as often as all families would.
   for (auto& [name, family] : families) {
-    if (profile.system->promises_timing(profile)) break;
+    if (profile.system->hunting().promises_timing(profile)) break;
     const Duration even = family.every / std::ssize(profile.chaos.families) * std::ssize(families);
     family.every = random.between(even / 2, even * 2);
   }

@@ -57,7 +57,7 @@ struct Tally {
   std::map<std::string, std::uint64_t> probes;
   std::vector<Cause> causes;
   reports::Statistics statistics;
-  /// The profiles' System::conditions(), keyed by label.
+  /// The profiles' Reporting::conditions(), keyed by label.
   std::map<std::string, std::string> conditions;
   std::set<std::string> own_rules;  // The rules that the system itself defines.
 

@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "harness/programs/program_node.h"
-#include "harness/run/external_servers.h"
+#include "harness/run/servers.h"
 
 namespace faultline::harness {
 
-class ServerPrograms final : public ExternalServers {
+class ServerPrograms final : public Servers {
  public:
   explicit ServerPrograms(Run& run) : run_(run) {}
 
@@ -34,7 +34,7 @@ class ServerPrograms final : public ExternalServers {
 /// Returns the host names that every program of a run can resolve.
 NodeNames hosts_of(const Topology& topology);
 
-/// Returns the row of System::conditions() for servers that run this program.
+/// Returns the row of Reporting::conditions() for servers that run this program.
 reports::Row behaviour_row(const ProgramSpec& program);
 
 }  // namespace faultline::harness

@@ -138,7 +138,7 @@ CheckResult describe_failure(const Scenario& scenario, const SeedSearch& found,
 }
 
 /// Adapts a predicate to the `System` interface. The predicate builds its own world and nodes.
-class PredicateSystem final : public harness::System {
+class PredicateSystem final : public harness::System, public harness::Reporting {
  public:
   PredicateSystem(WorldPredicate predicate, reports::Decoder decoder)
       : predicate_(std::move(predicate)), decoder_(std::move(decoder)) {}

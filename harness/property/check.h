@@ -6,7 +6,7 @@
 //
 // It is an adapter for a test framework: the predicate becomes a System (harness/system.h), and the
 // harness does the rest. The result converts to bool and prints itself. docs/testing/properties.md
-// is the guide. Properties of a Kafka cluster are in harness/systems/kafka/property/check.h.
+// is the guide. Properties of a Kafka cluster are in harness/systems/broker/property/check.h.
 #pragma once
 
 #include <functional>

@@ -20,7 +20,7 @@ std::string simulated_part(const Scenario& scenario, const Topology& topology, F
   const System& system = *scenario.system;
   for (const std::string& when : {fault.when, fault.release_when}) {
     const Probe* const probe = system.catalog().find_probe(when);
-    if (probe != nullptr && !system.can_reach(*probe, scenario))
+    if (probe != nullptr && !system.targeting().can_reach(*probe, scenario))
       return fmt::format("{} at the probe {}", name, when);
   }
   // The simulator could hit this target, or else the scenario would have been refused.
@@ -41,7 +41,7 @@ Result<Scenario> fit_to_real_servers(Scenario scenario, const RealSite& site) {
     return Error(Errc::unsupported, "the known bug " + scenario.bugs.front() +
                                         " can be enabled only in the simulator");
   scenario.real = site;
-  std::vector<std::string> left_out = TRY(scenario.system->fit_to_real_servers(scenario));
+  std::vector<std::string> left_out = TRY(scenario.system->hosting().fit_to_real_servers(scenario));
   const auto leave_out = [&](const std::string& part) {
     if (!part.empty() && std::ranges::count(left_out, part) == 0) left_out.push_back(part);
     return !part.empty();

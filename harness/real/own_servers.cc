@@ -146,7 +146,7 @@ class OwnServers final : public Deployment {
   }
 
   Run& run_;
-  std::unique_ptr<ExternalServers> servers_;
+  std::unique_ptr<Servers> servers_;
   std::unique_ptr<Deployment> own_;
   Roles roles_;  // What the servers have told last.
   std::optional<StatusRows> status_;

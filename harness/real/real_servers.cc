@@ -202,7 +202,7 @@ class RealServer {
   std::string failure_;
 };
 
-class RealServers final : public ExternalServers {
+class RealServers final : public Servers {
  public:
   RealServers(Run& run, std::vector<std::uint16_t> usual_ports,
               std::function<Result<RealPlan>(const ServerRoutes&)> plan)
@@ -353,7 +353,7 @@ class RealServers final : public ExternalServers {
 
 }  // namespace
 
-std::unique_ptr<ExternalServers> add_real_servers(
+std::unique_ptr<Servers> add_real_servers(
     Run& run, std::vector<std::uint16_t> usual_ports,
     std::function<Result<RealPlan>(const ServerRoutes&)> plan) {
   ENSURE(run.scenario.real.has_value());

@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/external_servers.h"
 #include "harness/run/run.h"
+#include "harness/run/servers.h"
 #include "sim/proxy/proxy.h"
 
 namespace faultline::harness {
@@ -38,7 +38,7 @@ inline std::string route_file(const Endpoint& known_as) { return "route-" + to_s
 
 /// Adds the servers of the topology. The simulated clients reach them at their names and
 /// `usual_ports`. Requires: run.scenario.real is set.
-std::unique_ptr<ExternalServers> add_real_servers(
+std::unique_ptr<Servers> add_real_servers(
     Run& run, std::vector<std::uint16_t> usual_ports,
     std::function<Result<RealPlan>(const ServerRoutes&)> plan);
 

@@ -42,7 +42,7 @@ reports::Summary summary_of_setup(const Failure& failure, harness::Scenario samp
                            .scenario = harness::write_scenario(sampled),
                            .seed = failure.seed,
                            .is_real = sampled.real.has_value(),
-                           .settings = sampled.system->settings_in_words(sampled),
+                           .settings = sampled.system->reporting().settings_in_words(sampled),
                            .origin = failure.origin,
                            .needs = failure.needs,
                            .command = failure.command,
@@ -60,7 +60,7 @@ reports::Summary summary_of_setup(const Failure& failure, harness::Scenario samp
 
 reports::Facts covered_by(const harness::RunResult& result) {
   reports::Facts rows = reports::facts_of(tested_rows({{result.seed, report_of(result)}}));
-  for (const reports::Row& row : result.sampled.system->conditions(result.sampled))
+  for (const reports::Row& row : result.sampled.system->reporting().conditions(result.sampled))
     rows.emplace_back(row.label, row.text);
   std::vector<std::string> kinds;
   for (const harness::FaultCount& fault : result.ordered)

@@ -82,7 +82,7 @@ std::string first_difference_of(const Scenario& scenario, std::uint64_t seed) {
 }
 
 Scenario forbidding_loss(Scenario scenario) {
-  scenario.system->forbid_loss(scenario);
+  scenario.system->shrinking().forbid_loss(scenario);
   return scenario;
 }
 

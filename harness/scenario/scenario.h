@@ -212,7 +212,7 @@ struct Scenario {
   DiskModel disk;
   Chaos chaos;
   std::vector<FaultSpec> faults;
-  /// If set, the scenario is a saved failure, which System::retargeted() adapts to a changed
+  /// If set, the scenario is a saved failure, which Targeting::retargeted() adapts to a changed
   /// program. It is the time of the request that triggered the first fault.
   std::optional<Duration> retarget_from;
   std::vector<Branch> branches;

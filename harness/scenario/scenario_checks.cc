@@ -166,7 +166,8 @@ class ScenarioChecker {
   }
 
   void check_hold(const std::string& path, const FaultParameters& fault) {
-    const std::vector<std::string_view> known = scenario_.system->request_names(scenario_);
+    const std::vector<std::string_view> known =
+        scenario_.system->targeting().request_names(scenario_);
     if (known.empty())
       return problems_.add(path, "the requests of this system cannot be told apart: use 'clog'");
     if (!fault.request.empty() && std::ranges::count(known, fault.request) == 0)
@@ -190,7 +191,7 @@ class ScenarioChecker {
       known.insert(known.begin(), topology_.actions.begin(), topology_.actions.end());
       return problems_.add(path + ".when", unknown_word("probe", fault.when, known));
     }
-    if (!scenario_.system->can_reach(*probe, scenario_))
+    if (!scenario_.system->targeting().can_reach(*probe, scenario_))
       problems_.add(path + ".when", "no node of this scenario can reach this probe");
     if (fault.node == subject && !probe->has_subject)
       problems_.add(path + ".node", "'" + fault.when + "' has no subject");

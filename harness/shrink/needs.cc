@@ -60,7 +60,8 @@ std::vector<std::string> needs_of(const harness::Scenario& scenario) {
   for (const FaultSpec& fault : scenario.faults) needs.push_back(fault_text(topology, fault));
   for (const Setting& setting : settings_of(scenario))
     needs.push_back(setting_text(*scenario.system, setting));
-  for (std::string& need : scenario.system->needs(scenario)) needs.push_back(std::move(need));
+  for (std::string& need : scenario.system->shrinking().needs(scenario))
+    needs.push_back(std::move(need));
   return needs;
 }
 

@@ -91,7 +91,7 @@ Scenario without_settings(Scenario scenario, const std::vector<bool>& out) {
   Problems problems;
   fields_of(smaller).read({problems, document, ""});
   smaller.faults = std::move(faults);
-  scenario.system->copy_unwritten(scenario, smaller);
+  scenario.system->shrinking().copy_unwritten(scenario, smaller);
   return smaller;
 }
 
@@ -107,7 +107,7 @@ Scenario without_properties(Scenario scenario, const std::vector<bool>& out) {
 std::vector<Division> divisions_of(const System& system) {
   std::vector<Division> all{{"faults", count_faults, without_faults},
                             {"settings", count_settings, without_settings}};
-  for (const Division& own : system.divisions()) all.push_back(own);
+  for (const Division& own : system.shrinking().divisions()) all.push_back(own);
   all.push_back({"properties", count_properties, without_properties});
   all.push_back({"branches", count_branches, without_branches});
   return all;

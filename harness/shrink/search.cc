@@ -40,7 +40,7 @@ constexpr std::uint64_t walk_seeds = 10'000;
 
 bool is_allowed(const Scenario& smaller, const Scenario& scenario, std::string_view rule = {}) {
   return harness::problems_of(smaller).empty() &&
-         scenario.system->may_shrink_to(smaller, scenario, rule);
+         scenario.system->shrinking().may_shrink_to(smaller, scenario, rule);
 }
 
 Scenario without_chunk(const Division& division, const Scenario& scenario, std::size_t begin,

@@ -123,7 +123,7 @@ class ShrinkRuns {
 // Removes the parts that do not affect the run: the requirements for a meaningful run, and the ids
 // of faults that do not use their random stream.
 harness::Scenario tidied(harness::Scenario scenario) {
-  scenario.system->drop_requirements(scenario);
+  scenario.system->shrinking().drop_requirements(scenario);
   for (harness::FaultSpec& fault : scenario.faults) {
     const bool samples =
         fault.kind == harness::FaultKind::split || fault.kind == harness::FaultKind::bridge;

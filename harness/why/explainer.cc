@@ -5,7 +5,7 @@
 namespace faultline::harness {
 
 reports::Decoder Explainer::add_event_sources(RunOptions&, const Scenario& sampled) const {
-  return sampled.system->decoder();
+  return sampled.system->reporting().decoder();
 }
 
 Violation Explainer::violation_of(const checkers::Finding& finding, const RunResult& result) const {
@@ -42,12 +42,12 @@ DiagramSources Explainer::add_diagram_sources(RunOptions&, const Scenario& scena
         diagram.marks.push_back({.at = event.at, .lane = event.node, .text = event.text});
     }
   };
-  return {scenario.system->decoder(), add_events};
+  return {scenario.system->reporting().decoder(), add_events};
 }
 
 const Explainer& explainer_of(const Scenario& scenario) {
   static const Explainer general;
-  const Explainer* own = scenario.system->explainer();
+  const Explainer* own = scenario.system->reporting().explainer();
   return own != nullptr ? *own : general;
 }
 

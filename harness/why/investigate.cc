@@ -15,7 +15,7 @@
 namespace faultline::harness {
 namespace {
 
-using Shrinking = InvestigateOptions::Shrinking;
+using Extent = InvestigateOptions::Shrinking;
 
 Result<Shrunk> shrink_failure(const Failure& found, const InvestigateOptions& options) {
   const auto deadline = std::chrono::steady_clock::now() + options.budget * 2 / 3;
@@ -28,7 +28,7 @@ Result<Shrunk> shrink_failure(const Failure& found, const InvestigateOptions& op
   };
   search.is_out_of_time = options.is_out_of_time;
   search.stop = [&] {
-    return options.stop() || (options.shrinking == Shrinking::within_budget &&
+    return options.stop() || (options.shrinking == Extent::within_budget &&
                               std::chrono::steady_clock::now() >= deadline);
   };
 
@@ -106,15 +106,15 @@ void forget_run(Failure& failure) {
 
 Result<Failure> investigate(Failure failure, const InvestigateOptions& options) {
   const auto started = std::chrono::steady_clock::now();
-  TRY(failure.scenario.system->prepare(failure.scenario));
+  TRY(failure.scenario.system->hosting().prepare(failure.scenario));
   Duration budget = options.budget;
-  if (options.shrinking == Shrinking::to_the_end ||
-      (options.shrinking == Shrinking::within_budget && budget > Duration{})) {
+  if (options.shrinking == Extent::to_the_end ||
+      (options.shrinking == Extent::within_budget && budget > Duration{})) {
     const Result<Shrunk> shrunk = shrink_failure(failure, options);
-    if (!shrunk && options.shrinking == Shrinking::to_the_end) return shrunk.error();
+    if (!shrunk && options.shrinking == Extent::to_the_end) return shrunk.error();
     if (!shrunk && options.must_fail && shrunk.error() != Errc::cancelled) return shrunk.error();
     if (shrunk) failure = after_shrinking(failure, *shrunk);
-    if (options.shrinking == Shrinking::within_budget)
+    if (options.shrinking == Extent::within_budget)
       budget = shrunk ? budget - (std::chrono::steady_clock::now() - started) : 0s;
   }
 

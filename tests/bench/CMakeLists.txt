@@ -3,7 +3,7 @@
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 add_executable(faultline_bench ${sources})
 target_link_libraries(faultline_bench
-  PRIVATE nlohmann_json::nlohmann_json fmt::fmt faultline::kafka faultline::group
+  PRIVATE nlohmann_json::nlohmann_json fmt::fmt faultline::broker_system faultline::group
     faultline::client faultline::asio faultline::linearizability faultline::isolation
     faultline::messaging faultline::reports ${FAULTLINE_MALLOC})
 faultline_compile(faultline_bench hot)

@@ -2,10 +2,10 @@
 // zero bytes. The files must either be refused or give a model on which the standard faults can be
 // planned.
 #include "base/bytes.h"
-#include "harness/systems/kafka/assess/input/setup_reader.h"
-#include "harness/systems/kafka/assess/model.h"
-#include "harness/systems/kafka/assess/risks.h"
-#include "harness/systems/kafka/assess/standard_faults.h"
+#include "harness/systems/broker/assess/input/setup_reader.h"
+#include "harness/systems/broker/assess/model.h"
+#include "harness/systems/broker/assess/risks.h"
+#include "harness/systems/broker/assess/standard_faults.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace faultline;

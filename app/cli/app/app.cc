@@ -308,7 +308,7 @@ class AppTest {
     PromptExit::prepare([this] { return ending_in_baseline(); });
     TRY(prepare_kept_folder(options_, kept_folder()));
     result_.program = spec_of(fault_free).programs.front();
-    result_.conditions = fault_free.system->conditions(fault_free);
+    result_.conditions = fault_free.system->reporting().conditions(fault_free);
 
     if (options_.tested.real_time)
       fmt::print(stderr,

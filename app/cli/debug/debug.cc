@@ -38,7 +38,8 @@ Result<harness::Failure> find_again(const harness::Failure& saved) {
   };
 
   Result<harness::Failure> found = run(saved.scenario, saved.seed);
-  for (const harness::Scenario& variant : saved.scenario.system->retargeted(saved.scenario)) {
+  for (const harness::Scenario& variant :
+       saved.scenario.system->targeting().retargeted(saved.scenario)) {
     if (found || found.error() != Errc::not_found) break;
     found = run(variant, harness::baseline_seed);
   }

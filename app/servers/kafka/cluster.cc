@@ -7,10 +7,10 @@
 #include "app/servers/kafka/kafka_broker.h"
 #include "app/servers/kafka/request_probes.h"
 #include "app/servers/kafka/wire_log.h"
-#include "harness/systems/kafka/built_in_scenarios.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
-#include "harness/systems/kafka/explain/subjects.h"
-#include "harness/systems/kafka/system.h"
+#include "harness/systems/broker/built_in_scenarios.h"
+#include "harness/systems/broker/cluster/cluster_plan.h"
+#include "harness/systems/broker/system.h"
+#include "harness/systems/kafka/subjects.h"
 #include "harness/why/violation.h"
 
 namespace faultline::harness {
@@ -41,7 +41,7 @@ class KafkaCluster final : public SimulatedCluster {
   const System& system() const override { return kafka_system(); }
 
   Catalog catalog() const override {
-    Catalog all = KafkaSystem::kafka_catalog();
+    Catalog all = BrokerSystem::kafka_catalog();
     all.scenarios.assign(built_in_scenarios().begin(), built_in_scenarios().end());
     return all;
   }
@@ -115,7 +115,7 @@ class KafkaCluster final : public SimulatedCluster {
   const BrokerFaults& faults() const override { return kafka_faults(); }
 
   std::unique_ptr<MessageBroker> broker(const Run& run, Deployment& servers) const override {
-    return kafka_broker(run, KafkaDeployment::of(servers));
+    return kafka_broker(run, BrokerInsides::of(servers));
   }
 
   void report_errors(Deployment& servers) const override {

@@ -3,9 +3,10 @@
 #include <algorithm>
 #include <set>
 #include "broker/node/broker.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
+#include "harness/systems/broker/cluster/cluster_plan.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
+#include "harness/systems/kafka/subjects.h"
 
 namespace faultline::harness {
 namespace {
@@ -26,7 +27,7 @@ std::vector<std::int32_t> leader_epochs_in(const metadata::ClusterImage& image,
 
 }  // namespace
 
-ClusterHealth::ClusterHealth(const Run& run, const KafkaDeployment& cluster)
+ClusterHealth::ClusterHealth(const Run& run, const BrokerInsides& cluster)
     : run_(run), cluster_(cluster), servers_(server_names(run.scenario)) {}
 
 const Broker* ClusterHealth::running_server(const std::string& name) const {
@@ -43,9 +44,7 @@ bool ClusterHealth::can_serve() const {
   if (witness == servers_.end() || 2 * std::ranges::count_if(voters, runs) <= std::ssize(voters))
     return false;
 
-  const auto has_process = [&](std::int32_t id) {
-    return id >= 0 && runs(cluster_.server_with_id(id));
-  };
+  const auto has_process = [&](std::int32_t id) { return id >= 0 && runs(broker_called(id)); };
   for (const auto& [id, topic] : running_server(*witness)->image().topics()) {
     const std::int64_t min_isr = std::max(min_insync_replicas(run_.scenario, topic.name), 1);
     for (const metadata::PartitionRecord& partition : topic.partitions) {

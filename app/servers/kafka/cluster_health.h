@@ -2,14 +2,14 @@
 // trust the end offsets that they report.
 #pragma once
 
-#include "harness/systems/kafka/deployment.h"
+#include "harness/systems/broker/deployment.h"
 
 namespace faultline::harness {
 
 class ClusterHealth {
  public:
   /// Requires: both arguments outlive this object.
-  ClusterHealth(const Run& run, const KafkaDeployment& cluster);
+  ClusterHealth(const Run& run, const BrokerInsides& cluster);
 
   /// Returns whether the cluster can serve all partitions. Servers may be down if the others have
   /// taken over all of their work.
@@ -29,7 +29,7 @@ class ClusterHealth {
   const Broker* running_server(const std::string& name) const;
 
   const Run& run_;
-  const KafkaDeployment& cluster_;
+  const BrokerInsides& cluster_;
   const NodeNames servers_;
   Time leaders_unsure_until_{};
 };

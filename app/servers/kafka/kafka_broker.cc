@@ -227,7 +227,7 @@ class KafkaClient final : public BrokerClient {
 
 class KafkaBroker final : public MessageBroker {
  public:
-  KafkaBroker(const Run& run, KafkaDeployment& cluster)
+  KafkaBroker(const Run& run, BrokerInsides& cluster)
       : cluster_{run, {run, cluster}, cluster.share_listener} {}
 
   std::unique_ptr<BrokerClient> client(const Program& program, InputView trace) override {
@@ -243,7 +243,7 @@ class KafkaBroker final : public MessageBroker {
 
 }  // namespace
 
-std::unique_ptr<MessageBroker> kafka_broker(const Run& run, KafkaDeployment& cluster) {
+std::unique_ptr<MessageBroker> kafka_broker(const Run& run, BrokerInsides& cluster) {
   return std::make_unique<KafkaBroker>(run, cluster);
 }
 

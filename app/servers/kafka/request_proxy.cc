@@ -18,7 +18,7 @@
 #include "broker/protocol/messages/api_versions.h"
 #include "broker/protocol/messages/fetch.h"
 #include "harness/programs/passed_environment.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
+#include "harness/systems/broker/cluster/cluster_plan.h"
 
 namespace faultline::harness {
 namespace {

@@ -8,7 +8,7 @@
 #include "broker/client/admin/admin.h"
 #include "broker/client/consumer/consumer.h"
 #include "broker/client/producer/producer.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
+#include "harness/systems/broker/cluster/cluster_plan.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {

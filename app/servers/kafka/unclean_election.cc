@@ -1,7 +1,7 @@
 #include "app/servers/kafka/unclean_election.h"
 
 #include "app/servers/kafka/request_probes.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
+#include "harness/systems/broker/cluster/cluster_plan.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 
 namespace faultline::harness {

@@ -15,7 +15,7 @@ namespace faultline::harness {
 namespace programs {
 namespace {
 
-class ProgramsSystem final : public System {
+class ProgramsSystem final : public System, public Hosting, public Shrinking, public Reporting {
  public:
   ProgramsSystem() : System({.name = "programs"}) {}
 

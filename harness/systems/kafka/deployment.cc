@@ -1,567 +1,137 @@
 #include "harness/systems/kafka/deployment.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <map>
-#include <memory>
-#include <optional>
-#include <set>
-#include <utility>
 
-#include "broker/log/trace_points.h"
-#include "broker/replica/trace_points.h"
-#include "harness/systems/kafka/cluster/broker_host.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
-#include "harness/systems/kafka/cluster/secure_cluster.h"
-#include "harness/systems/kafka/explain/server_log.h"
-#include "harness/systems/kafka/faults/damage_guard.h"
-#include "harness/systems/kafka/findings.h"
-#include "harness/systems/kafka/liveness/majority_proof.h"
-#include "harness/systems/kafka/monitors/abstract_states.h"
-#include "harness/systems/kafka/monitors/cluster_monitor.h"
-#include "harness/systems/kafka/monitors/histories.h"
-#include "harness/systems/kafka/monitors/log_monitor.h"
-#include "harness/systems/kafka/monitors/property_monitor.h"
-#include "harness/systems/kafka/monitors/refusal_monitor.h"
-#include "harness/systems/kafka/monitors/retention_monitor.h"
-#include "harness/systems/kafka/monitors/rule_sets.h"
-#include "harness/systems/kafka/monitors/served_log.h"
-#include "harness/systems/kafka/monitors/snapshot.h"
-#include "harness/systems/kafka/monitors/stability.h"
-#include "harness/systems/kafka/monitors/transaction_monitor.h"
+#include "harness/systems/kafka/cluster/protocol_view.h"
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/like.h"
-#include "harness/systems/kafka/spec/targets.h"
-#include "harness/systems/kafka/topics/sole_topic.h"
-#include "harness/systems/kafka/workloads/scenario_clients.h"
-#include "quorum/node/trace_points.h"
 
 namespace faultline::harness {
 namespace {
 
-// The maximum lifetime of a request to add a voter, including its retries and any copies in
-// transit.
-constexpr Duration voting_request_life = 10s;
-constexpr Duration audit_restart = 10ms;
-constexpr Duration audit_time = 5s;
-
-class ClusterDeployment final : public KafkaDeployment {
+class ObservedDeployment final : public KafkaDeployment {
  public:
-  explicit ClusterDeployment(Run& run)
-      : run_(run),
-        world_(run.world),
-        spec_(spec_of(run.scenario)),
-        state_(run),
-        monitor_(state_),
-        cluster_monitor_(state_),
-        retention_(state_) {
-    // Servers are the first nodes of the world.
-    broker_on = [this](sim::NodeId node) {
-      return node.value() < hosts_.size() ? hosts_[node.value()]->broker() : nullptr;
-    };
-
-    state_.share_listener = &share_listener;
-    state_.led_epochs.emplace();
-    state_.running_servers = [this] { return running_servers(hosts_); };
-    world_.on_event([this](const sim::TraceEvent& traced) {
-      log_trace_event(state_, traced);
-      if (const auto batch = event_in<BatchOutOfOrder>(traced)) check_refusal(traced.node, *batch);
-      if (const auto change = event_in<quorum::LeaderChanged>(traced); change && change->leads)
-        check_election();
-      if (const auto began = event_in<BeganLeading>(traced)) {
-        std::int32_t& newest = (*state_.led_epochs)[std::string(began->partition)];
-        newest = std::max(newest, began->epoch);
-      }
-      if (traced.point != nullptr) check_retention(traced);
-    });
-
-    if (state_.has_invariants) {
-      world_.on_points({&ProducersExpired::point}, [this](const sim::TraceEvent& traced) {
-        // No producer can have been idle for longer than the run, unless a clock is fast.
-        const ProducersExpired expiry = *event_in<ProducersExpired>(traced);
-        if (has_wrong_clocks(run_.scenario) || (traced.at - Time{}) / 1ms >= expiry.age_ms)
-          state_.with_expired_producers.emplace(expiry.directory);
-      });
-      world_.on_points(ProcessMonitor::points(), [this](const sim::TraceEvent& traced) {
-        hosts_.at(traced.node.value())->take(traced);
-      });
-      world_.on_points(
-          {&WatermarkMoved::point, &LogCheckpointed::point, &MemberProposed::point,
-           &BeganLeading::point, &CutOrdered::point, &CutFinished::point, &OffsetAnswered::point},
-          [this](const sim::TraceEvent& traced) {
-            if (const auto began = event_in<BeganLeading>(traced)) check_soon(began->partition);
-            if (const auto order = event_in<CutOrdered>(traced)) check_cut(traced.node, *order);
-            if (const auto cut = event_in<CutFinished>(traced)) check_soon(cut->partition);
-            if (const auto answer = event_in<OffsetAnswered>(traced))
-              check_deletion(traced.node, *answer);
-            if (const auto moved = event_in<WatermarkMoved>(traced)) {
-              std::int64_t& highest = state_.highest_watermarks[std::string(moved->directory)];
-              highest = std::max(highest, moved->watermark);
-              check_soon(moved->directory);
-            }
-            if (const auto saved = event_in<LogCheckpointed>(traced)) check_soon(saved->directory);
-            if (const auto member = event_in<MemberProposed>(traced)) {
-              state_.vouched_for.emplace(partition_in(member->directory), member->partition_epoch,
-                                         member->broker_epoch);
-            }
-          });
-    }
-    // Kafka does not defer the batch after a refused one.
-    if ((state_.has_invariants || is_broker_suspected()) && !is_like_kafka(run_.scenario)) {
-      world_.on_points({&BatchRefused::point, &BatchOutOfOrder::point},
-                       [this](const sim::TraceEvent& traced) { check_order(traced); });
-    }
-
-    if (spec_.cluster.secure) state_.security = &security_.emplace(world_);
-    state_.stability = [this, last = Stability()]() mutable {
-      Stability current = stability_of(
-          state_, all_brokers_serve() ? running_servers(hosts_) : std::vector<RunningServer>());
-
-      const bool has_recovered = last.is_settled && last.disturbances == current.disturbances;
-      current.settled_since = has_recovered ? last.settled_since : state_.now();
-      last = current;
-      last.is_settled = has_recovered || current.is_settled;
-      return current;
-    };
-    state_.served_logs = [this](const TopicPartition& partition) {
-      return served_logs(partition, running_servers(hosts_));
-    };
-
-    add_servers();
-    clients_.emplace(state_);
-    if (spec_.liveness.core != CoreKind::all) core_.emplace(state_, hosts_, clients_->senders());
-    world_.set_damage_filter([this](sim::NodeId node, std::string_view path, sim::FaultKind kind) {
-      return damage_guard_.allows(*hosts_.at(node.value()), path, kind);
-    });
-  }
-
-  bool set_up() override {
-    // Wait for all brokers first, because a new topic is spread only over the brokers that are
-    // present.
-    const bool brokers_serve = run_.wait_until([this] { return all_brokers_serve(); },
-                                               within(catch_up_bound(run_.scenario)));
-    is_set_up_ = brokers_serve && clients_->create_topics();
-    return is_set_up_;
-  }
-
-  void start_workload() override {
-    tell_topics_apart();
-    properties_.start();
-    clients_->start();
-    at_work_ = true;
+  ObservedDeployment(Run& run, std::unique_ptr<Servers> servers)
+      : KafkaDeployment(std::make_unique<RunState>(run)), own_servers_(std::move(servers)) {
+    add_clients(*own_servers_);
+    state().view = &view_.emplace(state());
   }
 
   void stop_workload() override {
-    clients_->note_end_of_workload();
-    for (const auto& host : hosts_) host->heal();
-    if (core_) {  // The clients keep working during this phase.
-      run_.events.add_phase("phase.majority", "a majority heals, the rest is frozen");
-      core_->sample();
-      run_.heal();
-      majority_has_failed_ = !core_->run();
-    }
-    clients_->stop();
-    if (core_) core_->thaw();
-  }
-
-  void settle() override {
-    if (run_.skips(
-            run_.is_beyond_fault_model(),
-            "the invariants in runs beyond the fault model, because they need not hold there"))
-      return histories_.settle();
-    if (majority_has_failed_) return;
-
-    const Time deadline = within(catch_up_bound(run_.scenario));
-    if (!clients_->finish(deadline)) return;
-
-    const std::vector<TopicPartition> all = state_.partitions_of({});
-    const auto any_broker = [](std::int32_t) { return true; };
-    const auto converged = [&] {
-      const std::vector<RunningServer> servers = running_servers(hosts_);
-      not_converged_ = not_converged(all, servers, any_broker);
-      if (not_converged_.empty()) not_converged_ = not_as_asked(run_.scenario, all, servers);
-      return not_converged_.empty();
-    };
-    run_.wait_until(converged, deadline);
-  }
-
-  // Cuts the power of all servers once more, and checks what they recover.
-  void audit() override {
-    at_work_ = false;
-    state_.auditing = true;
-    proved_ = world_.now();
-    if (run_.is_beyond_fault_model()) return;
-
-    run_.events.add_phase(audit_phase, "the audit: all servers lose power once more");
-    if (!state_.checks_invariants()) return;
-    check_producers();
-    if (is_like_kafka(run_.scenario)) return;  // Kafka does not survive that power loss.
-
-    std::uint64_t starts = 0;
-    cluster_monitor_.before_power_loss(running_servers(hosts_));
-    for (const auto& host : hosts_) {
-      starts += host->starts() + 1;
-      host->before_end();
-      world_.crash(host->node());
-      world_.restart(host->node(), audit_restart);
-    }
-
-    run_.wait_until([&] { return broker_starts() >= starts && all_brokers_serve(); },
-                    within(audit_time));
-    if (is_cluster(run_.scenario)) cluster_monitor_.check_recovered(monitor_.recovered());
-    check_freed();
+    KafkaDeployment::stop_workload();
+    view_->stop();
   }
 
   void check() override {
-    if (is_set_up_) properties_.check();
-
-    std::vector<Metric>& metrics = run_.result.metrics;
-    metrics.push_back({"broker_starts", "starts of servers", broker_starts()});
-    metrics.push_back({"monitor_checks", "checks of logs", monitor_.checks()});
-    metrics.push_back({"records_looked_up", "acknowledged records looked up in recovered logs",
-                       monitor_.records_looked_up() + cluster_monitor_.records_looked_up()});
-    if (security_) {
-      metrics.push_back(
-          {"access_passed", "users' attempts that passed", security_->attempts_passed});
-      metrics.push_back(
-          {"access_refused", "users' attempts that were refused", security_->attempts_refused});
-    }
-
-    std::ranges::move(cluster_monitor_.votes().examined(),
-                      std::back_inserter(run_.result.examined));
-    if (core_ && is_set_up_) core_->add_to(run_.result);
-    collect_findings(state_, {.clients = *clients_,
-                              .retention = retention_,
-                              .not_converged = not_converged_,
-                              .core_failure = core_ ? core_->failure() : LivenessFailure(),
-                              .lost_quorum = lost_quorum(),
-                              .proof = {run_.began(), std::min(proved_, world_.now())},
-                              .set_up = is_set_up_});
-    if (is_set_up_) properties_.show_samples(on_samples);
-  }
-
-  void report_unexpected_errors() override {
-    harness::report_unexpected_errors(state_);
-    if (gap_in_program_) run_.report(*std::exchange(gap_in_program_, std::nullopt));
-  }
-
-  NodeNames resolve(std::string_view role) const override {
-    const Target target = *parse_target(role);
-    std::vector<std::string> names;
-    std::vector<std::int32_t> ids = ids_of(target, running_servers(hosts_), state_.damage);
-
-    // No fault may wipe the disk of a server that is being made a voter. With two voters, both are
-    // needed to remove one of them again.
-    if (target.kind == Target::Kind::replaceable_broker) {
-      std::erase_if(ids, [this](std::int32_t id) {
-        const auto asked = state_.asked_to_vote.find(id);
-        return asked != state_.asked_to_vote.end() &&
-               world_.now() < after(asked->second, voting_request_life);
-      });
-    }
-
-    for (const auto& host : hosts_) {
-      if (std::find(ids.begin(), ids.end(), host->node_id()) != ids.end())
-        names.push_back(host->name());
-    }
-    return names;
-  }
-
-  std::string server_with_id(std::int32_t id) const override {
-    const auto host =
-        std::ranges::find_if(hosts_, [&](const auto& one) { return one->node_id() == id; });
-    return host == hosts_.end() ? std::string() : (*host)->name();
-  }
-
-  void on_pause(const std::string& node, bool is_paused) override {
-    using enum checkers::ShareMemberEvent::Kind;
-    note_share_member(state_, node, is_paused ? paused : resumed);
-  }
-
-  void before_end(const std::string& node) override {
-    note_share_member(state_, node, checkers::ShareMemberEvent::Kind::crashed);
-    if (!state_.checks_invariants()) return;
-    cluster_monitor_.check(running_servers(hosts_));
-    for (const auto& host : hosts_) {
-      if (host->name() == node) host->before_end();
-    }
-  }
-
-  void on_fault(const FaultSpec& fault, const std::string& node) override {
-    if (fault.kind == FaultKind::stop) return host_of(node).stop(fault.restart_after->low);
-    if (fault.kind == FaultKind::rename_host) return host_of(node).move();
-    if (hits_directory(fault.kind)) {
-      const bool is_lost = fault.kind == FaultKind::directory_loss &&
-                           damage_guard_.allows_directory_loss(host_of(node));
-      return host_of(node).fail_directory(fault.lasts->low, is_lost);
-    }
-
-    if (fault.kind == FaultKind::force_recovery) return host_of(node).recover_at_start();
-    if (fault.kind == FaultKind::reformat || fault.kind == FaultKind::found_anew)
-      host_of(node).format_at_start();
-
-    histories_.forget(node);
-    monitor_.forget(host_of(node).node_id());
-    // An operator recreates the topics that a single broker has lost. In a cluster, the quorum
-    // still knows the topics.
-    if (!is_cluster(run_.scenario)) clients_->create_topics_again(fault.restart_after->low);
-  }
-
-  // Log changes and elections do not wait for a tick. They are checked as soon as they happen.
-  void on_tick() override {
-    for (const auto& host : hosts_) host->tick();
-    histories_.tick();
-    if (run_.is_beyond_fault_model()) fetches_.check(hosts_, histories_);
-    if (state_.stopping && is_like_kafka(run_.scenario)) forgive_lost_records();
-    if (!state_.checks_invariants()) return;
-    cluster_monitor_.check(running_servers(hosts_));
-    const bool is_stable = state_.stopping || (!core_ && run_.faults_in_force().empty());
-    transactions_.check(state_, running_servers(hosts_), is_stable);
-  }
-
-  std::vector<reports::Row> status() const override {
-    return status_of(snapshot_of(state_, running_servers(hosts_)));
-  }
-  std::vector<std::uint64_t> abstract_states() const override {
-    std::vector<std::uint64_t> states = states_of(snapshot_of(state_, running_servers(hosts_)));
-    states.insert(states.end(), state_.coordinator_states.begin(), state_.coordinator_states.end());
-    return states;
+    run_.result.observed_logs = view_->timelines();
+    KafkaDeployment::check();
   }
 
  private:
-  void add_servers() {
-    for (Server& server : *plan_cluster(run_.scenario, state_.seed)) {
-      hosts_.push_back(std::make_unique<BrokerHost>(state_, monitor_, cluster_monitor_.votes(),
-                                                    histories_, log_erasures_, std::move(server)));
-      BrokerHost& host = *hosts_.back();
-      const sim::NodeId node =
-          world_.add_node(host.name(), host.hosts(), [&host](Env& env) { host.run(env); });
-      host.set_node(node);
-      if (state_.has_invariants) erasures_.watch(node);
-      state_.recorder.names().nodes[host.node_id()] = host.name();
-    }
-  }
-
-  // A voter is a node with its disk. The server with the newest log knows the voters.
-  std::string lost_quorum() const {
-    std::vector<const raft::Core*> cores;
-    for (const auto& host : hosts_) {
-      if (host->broker() == nullptr) return {};
-      cores.push_back(&host->broker()->quorum().core());
-    }
-    const raft::VoterSet& voters =
-        std::ranges::max(cores, {}, [](const raft::Core* core) {
-          return std::pair(core->log().last().term, core->log().last().index);
-        })->voters();
-    const auto kept = std::ranges::count_if(
-        cores, [&](const raft::Core* core) { return voters.contains(core->self()); });
-    if (voters.empty() || std::cmp_greater_equal(kept, voters.majority())) return {};
-    return fmt::format(
-        "{} of the {} voters have lost their disks, so the rest is no majority and "
-        "can elect no controller",
-        std::ssize(voters) - kept, voters.size());
-  }
-
-  Time within(Duration time) const { return after(world_.now(), time); }
-
-  // Caps the offsets that groups must reach at the leader's log end, because a group cannot read
-  // lost records. The final reads report those losses.
-  void forgive_lost_records() {
-    for (const RunningServer& server : running_servers(hosts_)) {
-      if (!server.broker->config().has_broker_role()) continue;
-      for (auto& [group, partitions] : state_.groups.required) {
-        for (auto& [partition, offset] : partitions) {
-          const metadata::TopicImage* topic = server.broker->image().topic(partition.topic);
-          if (topic == nullptr) continue;
-          const auto replica = server.broker->replicas().partition(topic->id, partition.partition);
-          if (replica && (*replica)->leads())
-            offset = std::min(offset, (*replica)->log_end_offset());
-        }
-      }
-    }
-  }
-
-  void check_refusal(sim::NodeId node, const BatchOutOfOrder& batch) {
-    if (!state_.checks_invariants()) return;
-    for (const auto& host : hosts_) {
-      if (host->node() == node && host->broker() != nullptr)
-        monitor_.check_refusal(*host->broker(), batch);
-    }
-  }
-
-  bool is_broker_suspected() const {
-    return !spec_.programs.empty() && spec_.programs.front().suspect == Suspect::broker;
-  }
-
-  void check_order(const sim::TraceEvent& traced) {
-    BrokerHost& host = *hosts_.at(traced.node.value());
-    const RefusalMonitor::Process process{host.node_id(), host.starts()};
-    if (const auto refused = event_in<BatchRefused>(traced)) {
-      run_.count(rule_sets::retriable_refusals);
-      refusals_.note(process, *refused, world_.now());
-    }
-
-    const auto batch = event_in<BatchOutOfOrder>(traced);
-    if (!batch || host.broker() == nullptr) return;
-    std::optional<checkers::Finding> gap =
-        refusals_.check(process, *host.broker(), *batch, world_.now());
-    if (!gap) return;
-    if (state_.has_invariants) return state_.report({*std::move(gap)});
-    if (!gap_in_program_ && std::ranges::count(run_.scenario.tolerate, gap->anomaly) == 0)
-      gap_in_program_ = std::move(gap);
-  }
-
-  // Most invalid states last only a millisecond, until the next sync or response. So the check runs
-  // right after each turn in which a node changes state that other nodes rely on.
-  void check_soon(std::string_view directory) {
-    if (!at_work_ || !state_.checks_invariants()) return;
-    if (moved_.empty()) world_.schedule(world_.now(), [this] { check_changed_logs(); });
-    moved_.emplace(directory);
-  }
-
-  void check_deletion(sim::NodeId node, const OffsetAnswered& answer) {
-    if (answer.claim != OffsetAnswered::deleted) return;
-    const auto found = broker_on(node)->replicas().partition(answer.topic, answer.partition);
-    if (!found) return;
-    // The name may be that of a recreated topic by now, whose log starts earlier.
-    std::int64_t& start = state_.confirmed_starts[(*found)->id()];
-    start = std::max(start, std::min(answer.end, (*found)->log_start_offset()));
-    check_soon((*found)->name());
-  }
-
-  // The other rules skip a replica during its truncation, which also lowers its watermark.
-  void check_cut(sim::NodeId node, const CutOrdered& order) {
-    if (order.cause != CutOrdered::leader || order.from == 0) return;
-    const TopicPartition name = partition_in(order.directory);
-    const auto found = broker_on(node)->replicas().partition(name.topic, name.partition);
-    if (run_.skips(!found || !(*found)->being_cut() || !state_.keeps_committed(name.topic),
-                   "truncations in topics that may lose committed records, or were deleted"))
-      return;
-    run_.count(rule_sets::log_steps);
-    if (order.from >= (*found)->high_watermark()) return;
-    state_.report(
-        {{.anomaly = std::string(checkers::anomaly::watermark_went_back),
-          .subject = name,
-          .sentence = checkers::say("{} truncates {} at offset {}, below its own high watermark {}",
-                                    checkers::part::Node{broker_on(node)->node_id()},
-                                    to_string(name), checkers::part::Offset{order.from},
-                                    checkers::part::Offset{(*found)->high_watermark()}),
-          .variant = "truncation"}});
-  }
-
-  void check_changed_logs() {
-    const std::vector<RunningServer> servers = running_servers(hosts_);
-    for (const std::string& log : std::exchange(moved_, {}))
-      cluster_monitor_.check_one(partition_in(log), servers, monitor_);
-  }
-
-  void check_retention(const sim::TraceEvent& traced) {
-    for (const auto& host : hosts_) {
-      if (host->node() == traced.node)
-        retention_.take_note(host->node_id(), host->broker(), traced);
-    }
-  }
-
-  // Schedules a check right after an election, because the quorum's leader may change several times
-  // between two ticks.
-  void check_election() {
-    if (!at_work_ || !state_.checks_invariants() || !is_cluster(run_.scenario)) return;
-    world_.schedule(world_.now(), [this] { cluster_monitor_.check(running_servers(hosts_)); });
-  }
-
-  /// Requires: `name` names a broker. A scenario in which such a fault targets a client is
-  /// rejected.
-  BrokerHost& host_of(const std::string& name) const {
-    const auto host = std::find_if(hosts_.begin(), hosts_.end(),
-                                   [&](const auto& one) { return one->name() == name; });
-    ENSURE(host != hosts_.end());
-    return **host;
-  }
-
-  // Records the initial topic ids, so that a topic that an operator recreates can be distinguished
-  // from its predecessor.
-  void tell_topics_apart() {
-    const bool any = any_admin_does(run_.scenario, AdminAction::recreate_topic);
-    state_.sole_topic = [this](const std::string& name) {
-      return sole_topic(state_, name, running_servers(hosts_));
-    };
-    for (const Topic& topic : spec_.topics) {
-      if (any)
-        state_.remade.stands(topic.name,
-                             newest_image(running_servers(hosts_))->topic(topic.name)->id);
-    }
-  }
-
-  // Checks, once the cluster is idle, that each replica's producer state matches its log.
-  void check_producers() {
-    for (const auto& host : hosts_) host->check_producers();
-    const auto is_checking = [](const auto& host) { return host->is_checking(); };
-    run_.wait_until([&] { return std::ranges::none_of(hosts_, is_checking); }, within(audit_time));
-  }
-
-  // This runs after the audit's restart, because a removal that has failed waits for the next
-  // start. A disk that damages files may have destroyed the evidence of a deletion, and the broker
-  // then has to keep the log.
-  void check_freed() {
-    const auto damages = [](const FaultSpec& fault) { return destroys_data(fault.kind); };
-    if (!all_brokers_serve() || std::ranges::any_of(run_.scenario.faults, damages)) return;
-    std::vector<LogErasureMonitor::Disks> brokers;
-    for (const auto& host : hosts_) {
-      if (!host->lacks_directory()) brokers.push_back(host->disks());
-    }
-    log_erasures_.check_freed(brokers, within(audit_time));
-  }
-
-  std::uint64_t broker_starts() const {
-    std::uint64_t starts = 0;
-    for (const auto& host : hosts_) starts += host->starts();
-    return starts;
-  }
-
-  bool all_brokers_serve() const {
-    for (const auto& host : hosts_) {
-      if (!host->serves()) return false;
-    }
-    return true;
-  }
-
-  // These members never change.
-  Run& run_;
-  sim::World& world_;
-  const KafkaSpec& spec_;
-  // These members change, and exist only in memory.
-  RunState state_;
-  std::optional<SecureCluster> security_;
-  LogMonitor monitor_;
-  ClusterMonitor cluster_monitor_;
-  RetentionMonitor retention_;
-  TransactionMonitor transactions_;
-  HistoryMonitor histories_{run_, [this] { return quorum_servers(hosts_); }};
-  ErasureMonitor erasures_{run_};
-  LogErasureMonitor log_erasures_{run_, erasures_};
-  FetchMonitor fetches_;
-  RefusalMonitor refusals_;
-  // The first sequence gap found. It is kept here because a run with a program does not call the
-  // cluster's check().
-  std::optional<checkers::Finding> gap_in_program_;
-  Hosts hosts_;
-  PropertyMonitor properties_{state_, hosts_};
-  DamageGuard damage_guard_{state_, hosts_};
-  std::optional<ScenarioClients> clients_;  // The client nodes come after the server nodes.
-  LivenessFailure not_converged_;  // The reason why the cluster had not converged by the deadline.
-  std::optional<CoreProof> core_;
-  std::set<std::string> moved_;  // The logs that have changed since they were last checked.
-  Time proved_ = no_deadline;
-  bool is_set_up_ = false;
-  bool majority_has_failed_ = false;
-  bool at_work_ = false;  // This flag is true from the start of the first client until the audit.
+  const std::unique_ptr<Servers> own_servers_;
+  std::optional<ProtocolView> view_;
 };
 
 }  // namespace
 
-std::unique_ptr<KafkaDeployment> deploy_cluster(Run& run) {
-  return std::make_unique<ClusterDeployment>(run);
+KafkaDeployment::KafkaDeployment(std::unique_ptr<RunState> state)
+    : run_(state->run), state_(std::move(state)), properties_(*state_) {}
+
+void KafkaDeployment::add_clients(Servers& servers) {
+  servers_ = &servers;
+  state_->clock_lag = [&servers] { return servers.clock_lag(); };
+  clients_.emplace(*state_);
+}
+
+// All brokers come first, because a new topic is spread only over the brokers that are present.
+bool KafkaDeployment::set_up() {
+  were_ready_ = servers_->await_ready();
+  return is_set_up_ = were_ready_ && clients_->create_topics() && state_->view->begin();
+}
+
+void KafkaDeployment::start_workload() {
+  // A topic that an operator recreates has to be told from its predecessor.
+  if (any_admin_does(run_.scenario, AdminAction::recreate_topic)) {
+    for (const Topic& topic : state_->spec.topics)
+      state_->remade.stands(topic.name, state_->view->topic_id(topic.name));
+  }
+  properties_.start();
+  clients_->start();
+}
+
+void KafkaDeployment::stop_workload() {
+  clients_->note_end_of_workload();
+  clients_->stop();
+}
+
+void KafkaDeployment::settle() {
+  servers_->await_ready();
+  catch_up();
+}
+
+void KafkaDeployment::catch_up() {
+  const Time deadline = after(state_->now(), catch_up_bound(run_.scenario));
+  if (!clients_->finish(deadline)) return;
+  run_.wait_until([this] { return (not_converged_ = state_->view->not_converged()).empty(); },
+                  deadline);
+}
+
+void KafkaDeployment::check() {
+  servers_->check();
+  if (were_ready_) conclude(evidence());
+}
+
+Evidence KafkaDeployment::evidence() const {
+  return {.clients = *clients_,
+          .not_converged = not_converged_,
+          .proof = {run_.began(), state_->now()},
+          .set_up = is_set_up_};
+}
+
+void KafkaDeployment::conclude(const Evidence& evidence) {
+  if (is_set_up_) properties_.check();
+  collect_findings(*state_, evidence);
+  if (is_set_up_) properties_.show_samples(on_samples);
+}
+
+void KafkaDeployment::report_unexpected_errors() { harness::report_unexpected_errors(*state_); }
+
+NodeNames KafkaDeployment::resolve(std::string_view role) const {
+  NodeNames names;
+  for (const std::int32_t id : state_->view->ids_of(*parse_target(role)))
+    names.push_back(server_with_id(id));
+  std::erase(names, "");
+  return names;
+}
+
+std::string KafkaDeployment::server_with_id(std::int32_t id) const {
+  const NodeNames names = server_names(run_.scenario);
+  const auto server = std::ranges::find(names, id, server_id);
+  return server == names.end() ? std::string() : *server;
+}
+
+void KafkaDeployment::before_end(const std::string& node) {
+  note_share_member(*state_, node, checkers::ShareMemberEvent::Kind::crashed);
+}
+
+void KafkaDeployment::on_fault(const FaultSpec& fault, const std::string& node) {
+  servers_->on_fault(fault, node);
+}
+
+void KafkaDeployment::on_pause(const std::string& node, bool is_paused) {
+  servers_->on_pause(node, is_paused);
+  using enum checkers::ShareMemberEvent::Kind;
+  note_share_member(*state_, node, is_paused ? paused : resumed);
+}
+
+std::vector<reports::Row> KafkaDeployment::status() const {
+  std::vector<reports::Row> rows = servers_->status();
+  std::ranges::move(state_->view->status(), std::back_inserter(rows));
+  return rows;
+}
+
+std::unique_ptr<Deployment> deploy_observed_brokers(Run& run, std::unique_ptr<Servers> servers) {
+  return std::make_unique<ObservedDeployment>(run, std::move(servers));
 }
 
 }  // namespace faultline::harness

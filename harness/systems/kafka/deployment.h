@@ -1,26 +1,15 @@
-// An observer's view of a Kafka cluster in one run. deployment.cc implements the phases.
+// The test of any Kafka cluster in one run: topics, clients, roles, progress and the final reads.
+// It reaches the cluster only through Servers and ClusterView.
 #pragma once
 
-#include <functional>
 #include <memory>
+#include <optional>
 
-#include "checkers/log/bounds.h"
-#include "harness/run/run.h"
-#include "harness/systems/kafka/shares/share_listener.h"
-
-namespace faultline {
-class Broker;
-}
+#include "harness/run/servers.h"
+#include "harness/systems/kafka/cluster/property_monitor.h"
+#include "harness/systems/kafka/findings.h"
 
 namespace faultline::harness {
-
-/// Receives the samples of one property. Their times count from the start of the workload.
-using OnSamples =
-    std::function<void(const Property& property, std::span<const checkers::MeasureSample> samples)>;
-
-/// Returns the broker on a node. Returns nullptr if the node is a client, or if the broker has not
-/// opened its files yet.
-using BrokerOn = std::function<Broker*(sim::NodeId node)>;
 
 class KafkaDeployment : public Deployment {
  public:
@@ -29,18 +18,53 @@ class KafkaDeployment : public Deployment {
     return dynamic_cast<KafkaDeployment&>(deployment.of_servers());
   }
 
-  /// Reports the errors of servers that no fault explains. check() does that too.
-  virtual void report_unexpected_errors() = 0;
+  bool set_up() override;
+  void start_workload() override;
+  void stop_workload() override;
+  void settle() override;
+  void check() override;
 
-  BrokerOn broker_on;
+  NodeNames resolve(std::string_view role) const override;
+  std::string server_with_id(std::int32_t id) const override;
+  void before_end(const std::string& node) override;
+  void on_fault(const FaultSpec& fault, const std::string& node) override;
+  void on_pause(const std::string& node, bool is_paused) override;
+  std::vector<reports::Row> status() const override;
+
+  /// Reports the errors of servers that no fault explains. check() does that too.
+  virtual void report_unexpected_errors();
+
   /// Called at the end with the measurements for each [[property]]. May be null.
   OnSamples on_samples;
-  ShareListener share_listener;  // Only our own simulated brokers call it.
+
+ protected:
+  explicit KafkaDeployment(std::unique_ptr<RunState> state);
+  /// Adds the nodes of the clients. Requires: `servers` have added theirs, and outlive the run.
+  void add_clients(Servers& servers);
+
+  RunState& state() const { return *state_; }
+  ScenarioClients& clients() { return *clients_; }
+  bool is_set_up() const { return is_set_up_; }
+  /// Runs the world until the clients have ended, the final reads are made and all replicas are in
+  /// sync, or until that is overdue.
+  void catch_up();
+  Evidence evidence() const;
+  void conclude(const Evidence& evidence);
+
+  Run& run_;
+
+ private:
+  const std::unique_ptr<RunState> state_;
+  Servers* servers_ = nullptr;
+  PropertyMonitor properties_;
+  std::optional<ScenarioClients> clients_;
+  LivenessFailure not_converged_;  // The reason why the cluster had not converged by the deadline.
+  bool were_ready_ = false;
+  bool is_set_up_ = false;
 };
 
-/// Deploys the servers of a scenario, and our own clients.
-std::unique_ptr<KafkaDeployment> deploy_cluster(Run& run);
-/// Deploys our own brokers, simulated or real, or those of `[cluster.program]`.
-std::unique_ptr<KafkaDeployment> deploy_brokers(Run& run);
+/// Deploys our clients beside brokers that the harness cannot look into. Requires: `servers` have
+/// added their nodes to the run.
+std::unique_ptr<Deployment> deploy_observed_brokers(Run& run, std::unique_ptr<Servers> servers);
 
 }  // namespace faultline::harness

@@ -316,13 +316,13 @@ void collect_findings(RunState& state, const Evidence& evidence) {
     too_little(say("{} partitions had to make progress with the majority, {} are required",
                    demanded, spec_of(scenario).liveness.min_demanded));
 
-  require_often(evidence.retention.deletions(), spec_of(scenario).checks.min_deletions,
+  require_often(evidence.changes.deletions, spec_of(scenario).checks.min_deletions,
                 "retention has deleted");
-  require_often(evidence.retention.started_over(), spec_of(scenario).checks.min_started_over,
+  require_often(evidence.changes.started_over, spec_of(scenario).checks.min_started_over,
                 "followers have started over");
-  require_often(evidence.retention.compactions(), spec_of(scenario).checks.min_compactions,
+  require_often(evidence.changes.compactions, spec_of(scenario).checks.min_compactions,
                 "logs were compacted");
-  require_often(evidence.retention.disks_freed(), spec_of(scenario).checks.min_disks_freed,
+  require_often(evidence.changes.disks_freed, spec_of(scenario).checks.min_disks_freed,
                 "full disks had room again");
   require_often(state.groups.assignments, spec_of(scenario).checks.min_assignments,
                 "members were given partitions");

@@ -2,19 +2,27 @@
 #pragma once
 
 #include "harness/run/run.h"
-#include "harness/systems/kafka/monitors/retention_monitor.h"
 #include "harness/systems/kafka/run_state.h"
 #include "harness/systems/kafka/workloads/scenario_clients.h"
 
 namespace faultline::harness {
 
+/// How often the logs of the brokers have changed in these ways, for the minimums of [checks].
+struct LogChanges {
+  std::uint64_t deletions = 0;  // Retention has raised a log start.
+  std::uint64_t started_over =
+      0;  // A follower has dropped its log, to begin at its leader's start.
+  std::uint64_t compactions = 0;
+  std::uint64_t disks_freed = 0;  // A full disk has had room again.
+};
+
 struct Evidence {
   const ScenarioClients& clients;
-  const RetentionMonitor& retention;
+  LogChanges changes{};
   /// Why some replicas were out of sync at the deadline. Empty if all were in sync.
-  LivenessFailure not_converged;
+  LivenessFailure not_converged{};
   /// Why the surviving majority did not make the expected progress. Empty if it did.
-  LivenessFailure core_failure;
+  LivenessFailure core_failure{};
   /// Why the quorum can elect no leader, whatever the servers do. Empty if that was not observed.
   std::string lost_quorum{};
   checkers::Sighting proof;  // The period from the start of the workload to the deadline.

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "broker/metadata/topic_name.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/tolerance.h"

@@ -3,12 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
-#include "harness/systems/kafka/monitors/commit_monitor.h"
 #include "harness/systems/kafka/spec/like.h"
-#include "harness/systems/kafka/spec/server_settings.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/old_versions.h"
@@ -30,19 +27,10 @@ RunState::RunState(Run& of_run)
       spec(spec_of(scenario)),
       seed(run.seed),
       world(run.world),
-      restores_leaders(restores_preferred_leaders(scenario)),
-      disks_keep_durable(disks_keep_promises(scenario)),
       disks_keep_written(!may_lose_unsynced(scenario)),
-      has_invariants(spec.checks.invariants && (disks_keep_written || !is_like_kafka(scenario))),
+      sees_inside(!scenario.real && !has_program_brokers(scenario)),
       seen_inside(scenario.tolerate, findings_spelled_out),
-      actions(spec.actions.size()) {
-  run.skips(spec.checks.invariants && !has_invariants,
-            "all invariants in runs like Kafka, because a fault may take unsynced data");
-  // Conformance tests and real clients expect the usual first values.
-  if (spec.programs.empty() && !has_program_brokers(scenario) &&
-      std::ranges::none_of(spec.admins, has_conformance_tests))
-    run.begin_counters_near_limits();
-}
+      actions(spec.actions.size()) {}
 
 checkers::PartitionIndex RunState::history_partition(const TopicPartition& partition) {
   if (remade.any()) return recorder.partition(remade.subject(partition));
@@ -210,14 +198,6 @@ bool RunState::syncs(const std::string& topic) const {
          (made == made_topics.end() || !made->second.contains("flush.messages"));
 }
 
-bool RunState::keeps_acknowledged(const std::string& topic) const {
-  return disks_keep_durable && (syncs(topic) || (disks_keep_written && !auditing));
-}
-
-bool RunState::keeps_committed(const std::string& topic) const {
-  return keeps_acknowledged(topic) && !allows_unclean_election(topic);
-}
-
 std::int32_t RunState::min_insync_replicas(const std::string& topic) const {
   return harness::min_insync_replicas(scenario, topic);
 }
@@ -226,14 +206,6 @@ bool RunState::allows_unclean_election(const std::string& topic) const {
   if (!made_topics.contains(topic)) return may_elect_uncleanly(scenario, topic);
   constexpr std::string_view key = "unclean.leader.election.enable";
   return topic_values(topic, key, key, "false").front() == "true";
-}
-
-std::vector<checkers::RecordAt> RunState::acknowledged_in(const TopicPartition& partition) const {
-  std::vector<checkers::RecordAt> records;
-  const auto found = acknowledged.find(partition);
-  if (found == acknowledged.end()) return records;
-  for (const auto& [offset, number] : found->second) records.push_back({offset, number});
-  return records;
 }
 
 }  // namespace faultline::harness

@@ -9,12 +9,10 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -22,10 +20,9 @@
 #include "broker/client/error.h"
 #include "broker/client/record.h"
 #include "checkers/finding_list.h"
-#include "checkers/invariants/log_invariants.h"
 #include "harness/run/run.h"
-#include "harness/systems/kafka/faults/damage_ledger.h"
-#include "harness/systems/kafka/monitors/rule_sets.h"
+#include "harness/systems/kafka/cluster/cluster_view.h"
+#include "harness/systems/kafka/rule_sets.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/topics/remade_topics.h"
 #include "harness/systems/kafka/topics/setting_changes.h"
@@ -56,19 +53,12 @@ struct AdminTally {
   std::string last_error{};
 };
 
-struct RunningServer;
-struct ServedLog;
-struct ShareHandovers;
-struct ShareListener;
-struct Stability;
 class SecureCluster;
 
-struct RunState final : ClientHistory {
+struct RunState : ClientHistory {
   explicit RunState(Run& of_run);
 
   Time now() const override { return world.now(); }
-  /// The invariants of the servers need not hold beyond the fault model.
-  bool checks_invariants() const { return has_invariants && !run.is_beyond_fault_model(); }
   /// Returns the request timeout of admin clients and of the harness's built-in clients. It has
   /// room for eight round trips, because a request may need a connection, a login and a
   /// replication.
@@ -122,15 +112,8 @@ struct RunState final : ClientHistory {
                                            Duration request_timeout) const;
   /// Returns whether the topic syncs records before it acknowledges them.
   bool syncs(const std::string& topic) const;
-  /// Returns whether no fault of the run can take an acknowledged record from a replica of the
-  /// topic.
-  bool keeps_acknowledged(const std::string& topic) const;
-  /// Returns whether no election can lose a committed record of the topic either.
-  bool keeps_committed(const std::string& topic) const;
   std::int32_t min_insync_replicas(const std::string& topic) const;
   bool allows_unclean_election(const std::string& topic) const;
-  /// Returns the acknowledged records of a partition, by offset.
-  std::vector<checkers::RecordAt> acknowledged_in(const TopicPartition& partition) const;
   RandomSource client_source(const std::string& node) const {
     return world.root_random().child("client").child(node);
   }
@@ -152,21 +135,12 @@ struct RunState final : ClientHistory {
   const KafkaSpec& spec;
   const std::uint64_t seed;
   sim::World& world;
-  const bool restores_leaders;    // See restores_preferred_leaders().
-  const bool disks_keep_durable;  // See disks_keep_promises().
   const bool disks_keep_written;  // See may_lose_unsynced().
-  /// Kafka syncs nothing. So a broker that is like it has them only if no fault loses unsynced
-  /// data.
-  const bool has_invariants;
-  /// This function is empty unless the brokers are simulated.
-  std::function<std::vector<RunningServer>()> running_servers;
-  /// Returns the id of the topic with this name, once only one incarnation can accept writes.
-  std::function<std::optional<Uuid>(const std::string& topic)> sole_topic;
-  std::function<Stability()> stability;
+  /// Whether the brokers are our own, in the simulator, so that their memory can be read.
+  const bool sees_inside;
+  ClusterView* view = nullptr;  // The deployment sets it before any node runs.
   /// Returns how far the run's clock may be behind that of real servers.
   std::function<Duration()> clock_lag = [] { return Duration{}; };
-  /// This function is empty if the brokers are a program.
-  std::function<std::vector<ServedLog>(const TopicPartition&)> served_logs;
 
   // These members change, and exist only in memory.
   std::vector<UnexpectedError> unexpected_errors;
@@ -180,16 +154,11 @@ struct RunState final : ClientHistory {
   std::map<std::int64_t, std::int32_t> record_bytes;
   /// A response confirmed deletion up to this offset, so records below it must not be read again.
   std::map<TopicPartition, std::int64_t> gone_below;
-  /// As above, from the moment at which a broker gives that response.
-  std::map<TopicIdPartition, std::int64_t> confirmed_starts;
   /// The settings of the topics that clients have made during the run, by topic. topic_values()
   /// looks here first.
   std::map<std::string, std::map<std::string, std::string>, std::less<>> made_topics;
   SettingChanges settings;
   GroupLedger groups;
-  DamageLedger damage;
-  std::shared_ptr<ShareHandovers> share_handovers;  // The ShareMonitors of all brokers share it.
-  const ShareListener* share_listener = nullptr;    // It is set if the brokers are simulated.
   SecureCluster* security = nullptr;  // This pointer is set only with `cluster.secure`.
   /// When an admin last asked for a server to become a voter, by server id. The server may become a
   /// voter for as long as the request may be in flight.
@@ -209,22 +178,9 @@ struct RunState final : ClientHistory {
   std::set<std::pair<checkers::PartitionIndex, std::int64_t>> strays;
   /// Maps the offset of each acknowledged record to the record's number.
   std::map<TopicPartition, std::map<std::int64_t, std::int64_t>> acknowledged;
-  /// Replicas that the controller removed from a broker, by partition and node id. The value is
-  /// true if the replica was added again. Even then, the entry stays until the broker's logs have
-  /// been read in full, because the broker may restart with its old log and drop it only later.
-  std::map<std::pair<checkers::Subject, std::int32_t>, bool> taken_away;
-  /// The ISR members that leaders have proposed. Each entry holds the partition, its partition
-  /// epoch, and the member's broker epoch.
-  std::set<std::tuple<TopicPartition, std::int64_t, std::int64_t>> vouched_for;
   /// The highest epoch in which a broker has led each partition, by the partition's name. It is
   /// unset if the brokers cannot be looked into.
   std::optional<std::map<std::string, std::int32_t>> led_epochs;
-  /// The highest watermark that any leader has had, by the name of the partition.
-  std::map<std::string, std::int64_t> highest_watermarks;
-  /// The abstract states that groups and transactions have been in.
-  std::set<std::uint64_t> coordinator_states;
-  /// The names of the partitions in which a replica has let an idle producer expire.
-  std::set<std::string> with_expired_producers;
   /// Processes of the history that send with idempotence.
   std::vector<std::int32_t> idempotent_processes;
   std::vector<std::int32_t> read_uncommitted_processes;  // Only if there are transactions.

@@ -1,20 +1,22 @@
-// Kafka as a system under test: our broker, with producers, consumers, groups, pipelines and admins
-// as its workload.
+// Any broker that speaks Kafka's protocol as a system under test, with producers, consumers,
+// groups, pipelines and admins as its workload. The brokers are the program of [cluster.program].
 //
-//   spec/        its tables of a scenario's file: keys, checks, drawing, shrinking
-//   workloads/   the clients
-//   monitors/    invariants, from the inside of the servers
-//   explain/     events for causal chains, and the panels of the page
+// Nothing in this folder can include the insides of our own broker. harness/systems/broker adds
+// that broker, and what only its memory can tell.
 #pragma once
 
 #include "harness/system.h"
 
 namespace faultline::harness {
 
-class KafkaSystem : public System {
+class KafkaSystem : public System,
+                    public Targeting,
+                    public Hosting,
+                    public Shrinking,
+                    public Hunting,
+                    public Reporting {
  public:
-  explicit KafkaSystem(Catalog catalog = kafka_catalog()) : System(std::move(catalog)) {}
-  static Catalog kafka_catalog();
+  explicit KafkaSystem(Catalog catalog) : System(std::move(catalog)) {}
 
   Topology topology(const Scenario& scenario) const override;
   std::unique_ptr<Deployment> deploy(Run& run) const override;
@@ -26,7 +28,6 @@ class KafkaSystem : public System {
 
   bool can_reach(const Probe& probe, const Scenario& scenario) const override;
   std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override;
-  Result<std::vector<std::string>> fit_to_real_servers(Scenario& scenario) const override;
   bool is_forkable(const Scenario& scenario) const override;
 
   std::vector<Division> divisions() const override;
@@ -47,10 +48,10 @@ class KafkaSystem : public System {
   std::string_view request_in(Bytes head) const override;
   std::vector<reports::Row> conditions(const Scenario& scenario) const override;
   std::vector<reports::Row> setup_rows(const Scenario& sampled) const override;
-  const Explainer* explainer() const override;
-};
 
-/// Returns the instance that programs and tests share.
-const KafkaSystem& kafka_system();
+  /// Checks the settings of the servers against each other, as they will have them. Only its own
+  /// start can check those of a program. Errors: a message for the user.
+  virtual Result<> check_server_settings(const Scenario& /*scenario*/) const { return {}; }
+};
 
 }  // namespace faultline::harness

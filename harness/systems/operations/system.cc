@@ -39,7 +39,7 @@ Catalog operations_catalog() {
   return catalog;
 }
 
-class OperationsSystem final : public System {
+class OperationsSystem final : public System, public Hosting, public Shrinking, public Hunting {
  public:
   OperationsSystem() : System(operations_catalog()) {}
 

@@ -75,7 +75,7 @@ void add_lifetimes(reports::Diagram& diagram, std::span<const RunEvent> events,
 DiagramSources ZooKeeperExplainer::add_diagram_sources(RunOptions&, const Scenario& scenario,
                                                        const RunRecord& record,
                                                        const reports::Explanation&) const {
-  return {scenario.system->decoder(),
+  return {scenario.system->reporting().decoder(),
           [&record](reports::Diagram& diagram, const RunResult&, const checkers::Finding& finding) {
             diagram.subject = finding.subject.name;
             diagram.subjects_title = "Znodes and sessions";

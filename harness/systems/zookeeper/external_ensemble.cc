@@ -16,7 +16,7 @@ constexpr Duration mode_timeout = 500ms;
 
 class ExternalEnsemble final : public Deployment {
  public:
-  ExternalEnsemble(Run& run, std::unique_ptr<ExternalServers> servers)
+  ExternalEnsemble(Run& run, std::unique_ptr<Servers> servers)
       : state_(run), servers_(std::move(servers)) {
     for (const ClientSpec& client : state_.spec.clients)
       run.add_node(client.name, [this, &client](Env& env) { run_workload(env, state_, client); });
@@ -116,7 +116,7 @@ class ExternalEnsemble final : public Deployment {
   }
 
   RunState state_;
-  std::unique_ptr<ExternalServers> servers_;
+  std::unique_ptr<Servers> servers_;
   sim::NodeId observer_ = sim::no_node;
   std::map<std::string, std::string> modes_;  // The last answer of each server. Empty for none.
   std::vector<reports::Leadership>& leaders_ = state_.quorum_log.log.leaders;
@@ -124,8 +124,7 @@ class ExternalEnsemble final : public Deployment {
 
 }  // namespace
 
-std::unique_ptr<Deployment> deploy_external_ensemble(Run& run,
-                                                     std::unique_ptr<ExternalServers> servers) {
+std::unique_ptr<Deployment> deploy_external_ensemble(Run& run, std::unique_ptr<Servers> servers) {
   return std::make_unique<ExternalEnsemble>(run, std::move(servers));
 }
 

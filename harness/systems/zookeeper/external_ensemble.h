@@ -7,7 +7,7 @@
 #include <memory>
 #include <string_view>
 
-#include "harness/run/external_servers.h"
+#include "harness/run/servers.h"
 #include "harness/system.h"
 
 namespace faultline::harness::zk {
@@ -16,7 +16,6 @@ namespace faultline::harness::zk {
 inline constexpr std::string_view role_observer_name = "role-observer";
 
 /// Requires: `servers` have added their nodes to the run.
-std::unique_ptr<Deployment> deploy_external_ensemble(Run& run,
-                                                     std::unique_ptr<ExternalServers> servers);
+std::unique_ptr<Deployment> deploy_external_ensemble(Run& run, std::unique_ptr<Servers> servers);
 
 }  // namespace faultline::harness::zk

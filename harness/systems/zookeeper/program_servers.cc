@@ -24,7 +24,7 @@ void check_program_servers(const Scenario& scenario, Problems& problems) {
   }
 }
 
-std::unique_ptr<ExternalServers> add_program_servers(Run& run) {
+std::unique_ptr<Servers> add_program_servers(Run& run) {
   auto servers = std::make_unique<ServerPrograms>(run);
   servers->add(zookeeper_spec_of(run.scenario).ensemble.program,
                {{{"peers", run.topology.servers}}});

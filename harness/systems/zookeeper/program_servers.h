@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "harness/run/external_servers.h"
+#include "harness/run/servers.h"
 #include "harness/system.h"
 #include "harness/systems/zookeeper/spec.h"
 
@@ -17,6 +17,6 @@ inline bool has_program_servers(const Scenario& scenario) {
 /// Reports errors in `[ensemble.program]`, and the parts of the scenario that need our own server.
 void check_program_servers(const Scenario& scenario, Problems& problems);
 
-std::unique_ptr<ExternalServers> add_program_servers(Run& run);
+std::unique_ptr<Servers> add_program_servers(Run& run);
 
 }  // namespace faultline::harness::zk

@@ -72,7 +72,7 @@ Result<std::vector<std::string>> fit_to_real_ensemble(Scenario& scenario) {
   return left_out;
 }
 
-std::unique_ptr<ExternalServers> add_real_ensemble(Run& run) {
+std::unique_ptr<Servers> add_real_ensemble(Run& run) {
   return add_real_servers(run, {client_port, peer_port}, [&run](const ServerRoutes& routes) {
     return Result<RealPlan>(plan_real_ensemble(run, routes));
   });

@@ -6,17 +6,17 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/external_servers.h"
 #include "harness/run/run.h"
+#include "harness/run/servers.h"
 
 namespace faultline::harness::zk {
 
 /// The checks that need the order of transactions, for the row "not checked".
 inline constexpr const char* checks_inside_servers = "replicas, votes, erasures, final power loss";
 
-/// Implements System::fit_to_real_servers().
+/// Implements Hosting::fit_to_real_servers().
 Result<std::vector<std::string>> fit_to_real_ensemble(Scenario& scenario);
 
-std::unique_ptr<ExternalServers> add_real_ensemble(Run& run);
+std::unique_ptr<Servers> add_real_ensemble(Run& run);
 
 }  // namespace faultline::harness::zk

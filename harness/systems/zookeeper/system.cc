@@ -42,7 +42,12 @@ Catalog zookeeper_catalog() {
 
 ZooKeeperSpec& changed_spec_of(Scenario& scenario) { return scenario.spec.as<ZooKeeperSpec>(); }
 
-class ZooKeeperSystem final : public System {
+class ZooKeeperSystem final : public System,
+                              public Targeting,
+                              public Hosting,
+                              public Shrinking,
+                              public Hunting,
+                              public Reporting {
  public:
   ZooKeeperSystem() : System(zookeeper_catalog()) {}
 
@@ -195,7 +200,7 @@ class ZooKeeperSystem final : public System {
   }
 
   std::vector<std::string> settings_in_words(const Scenario& sampled) const override {
-    std::vector<std::string> words = System::settings_in_words(sampled);
+    std::vector<std::string> words = Reporting::settings_in_words(sampled);
     std::erase_if(words, [](const std::string& word) { return word.starts_with("servers="); });
     words.insert(words.begin(), fmt::format("ZooKeeper with servers={}",
                                             zookeeper_spec_of(sampled).ensemble.servers.low));

@@ -1,2 +1,3 @@
-faultline_test(application INCLUDES ../harness/outputs DEPS application app_servers app_init kafka
+faultline_test(application INCLUDES ../harness/outputs
+  DEPS application app_servers app_init broker_system
   LIBS rapidcheck)

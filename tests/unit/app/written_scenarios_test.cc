@@ -13,7 +13,7 @@
 #include "harness/hunt/profiles.h"
 #include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/system.h"
+#include "harness/systems/broker/system.h"
 #include "tier.h"
 #include "written_scenarios.h"
 

@@ -50,7 +50,7 @@ void check_program_brokers(const Scenario& scenario, Problems& problems) {
          "admin");
 }
 
-std::unique_ptr<ExternalServers> add_program_brokers(Run& run) {
+std::unique_ptr<Servers> add_program_brokers(Run& run) {
   auto servers = std::make_unique<ServerPrograms>(run);
   servers->add(spec_of(run.scenario).cluster.program, broker_template_names(run.scenario));
   return servers;

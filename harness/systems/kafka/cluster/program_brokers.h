@@ -1,11 +1,10 @@
 // Implements `[cluster.program]`, where the brokers are an unmodified program such as Apache Kafka.
-// external_brokers.h deploys them.
 #pragma once
 
 #include <memory>
 
-#include "harness/run/external_servers.h"
 #include "harness/run/run.h"
+#include "harness/run/servers.h"
 #include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::harness {
@@ -17,6 +16,6 @@ inline bool has_program_brokers(const Scenario& scenario) {
 /// Reports errors in `[cluster.program]`, and the parts of the scenario that need our own broker.
 void check_program_brokers(const Scenario& scenario, Problems& problems);
 
-std::unique_ptr<ExternalServers> add_program_brokers(Run& run);
+std::unique_ptr<Servers> add_program_brokers(Run& run);
 
 }  // namespace faultline::harness

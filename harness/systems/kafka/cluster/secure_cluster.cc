@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "broker/controller/users.h"
 #include "broker/security/sasl/scram_credential.h"
 
 namespace faultline::harness {
@@ -11,9 +10,7 @@ namespace {
 
 constexpr const char* key_store = "/etc/faultline/node.pem";
 constexpr const char* trust_store = "/etc/faultline/authorities.pem";
-constexpr const char* super_user_name = "admin";
 constexpr const char* super_user_password = "admin-secret";
-constexpr sasl::Mechanism scram = sasl::Mechanism::scram_sha_256;
 
 // The public keys for the tokens in scripts/tokens.script. The last three keys must not be used.
 constexpr const char* issuer_keys_file = "/etc/faultline/issuer.json";
@@ -55,29 +52,17 @@ tls::CertificateRequest lasting_certificate(const std::string& name,
   return {name, hosts, WallTime(), WallTime(std::chrono::years(200))};
 }
 
-/// The salted password is the same in every run, so it is computed only once.
+}  // namespace
+
 const client::ClientSecurity::SaltedPassword& salted_super_password() {
   static const client::ClientSecurity::SaltedPassword salted{
       "salt", sasl::iterations_min,
-      salt_password(scram, super_user_password, "salt", sasl::iterations_min)};
+      salt_password(super_user_mechanism, super_user_password, "salt", sasl::iterations_min)};
   return salted;
 }
 
-}  // namespace
-
-Result<> plan_security(Server& server) {
-  server.config.listeners.insert(0, "SASL_SSL://");
-  server.config.advertised_listeners.insert(0, "SASL_SSL://");
-  for (const auto& [key, value] : security_properties) TRY(set_property(server.config, key, value));
-  const auto& [salt, iterations, salted] = salted_super_password();
-  server.format->first_users = {
-      controller::record_of({.user = super_user_name,
-                             .mechanism = static_cast<std::int8_t>(scram),
-                             .iterations = iterations,
-                             .salt = Blob(salt.begin(), salt.end()),
-                             .salted_password = Blob(salted.begin(), salted.end())})
-          .value()};
-  return {};
+std::span<const std::pair<std::string_view, std::string_view>> security_settings() {
+  return security_properties;
 }
 
 SecureCluster::SecureCluster(sim::World& world)
@@ -99,7 +84,7 @@ client::ClientSecurity SecureCluster::credentials(const std::string& user,
                                                   const std::string& password,
                                                   const tls::Identity& identity) const {
   return client::security_of({{"security.protocol", "SASL_SSL"},
-                              {"sasl.mechanism", std::string(to_string(scram))},
+                              {"sasl.mechanism", std::string(to_string(super_user_mechanism))},
                               {"sasl.username", user},
                               {"sasl.password", password},
                               {"ssl.keystore.key", identity.key},

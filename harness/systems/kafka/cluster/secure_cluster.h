@@ -9,21 +9,24 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <span>
 #include <string>
 
 #include "broker/client/security.h"
 #include "broker/security/acl/binding.h"
 #include "checkers/invariants/access_rules.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "sim/node.h"
 #include "sim/world.h"
 #include "tls/authority.h"
 
 namespace faultline::harness {
 
-/// Sets the listeners, the mechanism and the authorizer of a server, and its first user. Errors:
-/// invalid_argument.
-Result<> plan_security(Server& server);
+inline constexpr const char* super_user_name = "admin";
+inline constexpr sasl::Mechanism super_user_mechanism = sasl::Mechanism::scram_sha_256;
+/// The salted password is the same in every run, so it is computed only once.
+const client::ClientSecurity::SaltedPassword& salted_super_password();
+/// Returns the settings that each server of such a cluster needs, besides its listeners.
+std::span<const std::pair<std::string_view, std::string_view>> security_settings();
 
 struct SimulatedUser {
   struct Password {

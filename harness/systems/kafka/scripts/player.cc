@@ -5,13 +5,9 @@
 #include "base/text.h"
 #include "broker/client/admin/admin_users.h"
 #include "broker/client/security.h"
-#include "broker/replica/replicas.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
-#include "harness/systems/kafka/monitors/stability.h"
 #include "harness/systems/kafka/scripts/files.h"
 #include "harness/systems/kafka/scripts/messages.h"
 #include "harness/systems/kafka/scripts/rights.h"
-#include "harness/systems/kafka/spec/like.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {
@@ -167,7 +163,7 @@ class Player {
 
   ClientResult<Stability> await_stability() {
     while (!state_.stopping) {
-      const Stability stability = state_.stability();
+      const Stability stability = state_.view->stability();
       if (stability.is_settled) return stability;
       TRY(sleep_until(after(env_.clock.now(), stability.is_healthy ? 2ms : 20ms)));
     }
@@ -175,7 +171,7 @@ class Player {
   }
 
   bool was_disturbed(const Stability& before) const {
-    const Stability stability = state_.stability();
+    const Stability stability = state_.view->stability();
     return !stability.is_healthy || stability.disturbances != before.disturbances;
   }
 
@@ -211,9 +207,7 @@ class Player {
       got = "in version " + std::to_string(*version) + " " +
             (response ? to_string(*response) : to_string(response.error()));
       // After a change of leaders, a follower may still pause because of a failed fetch.
-      const Duration pause =
-          is_like_kafka(state_.scenario) ? Duration(1s) : ReplicasConfig{}.fetch_backoff;
-      const Time all_fetch_at = after(before.settled_since, pause);
+      const Time all_fetch_at = after(before.settled_since, before.fetch_backoff);
       const bool is_late =
           !step.is_awaited && env_.clock.now() - std::max(sent, all_fetch_at) > prompt_time();
       if (response && script_.accepts(step, *response)) {
@@ -333,7 +327,7 @@ class Player {
 
   ClientResult<Value> call(protocol::ApiKey api, protocol::Version version, const Step& step,
                            const std::string& at, Time& sent) {
-    if (const std::uint64_t count = state_.stability().disturbances;
+    if (const std::uint64_t count = state_.view->stability().disturbances;
         std::exchange(disturbances_, count) != count)
       connections_.clear();
     client::Connection* const connection = TRY(connection_to(TRY(broker_for(step.verb, at))));

@@ -5,7 +5,6 @@
 
 #include "broker/client/admin/admin_groups.h"
 #include "broker/client/consumer/consumer.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/workloads/payload.h"

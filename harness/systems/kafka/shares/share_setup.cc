@@ -61,7 +61,7 @@ bool may_lose_share_state(const RunState& state) {
 }
 
 void add_share_groups(RunState& state) {
-  const bool is_external = !state.served_logs;
+  const bool is_external = !state.sees_inside;
   checkers::ShareHistory& shares = state.recorder.shares();
   shares.view_lag = is_external ? 1000ms : 100ms;
   shares.timer_percent = shortest_timer_percent(state.scenario);

@@ -18,8 +18,9 @@ namespace {
 
 class SpecChecker {
  public:
-  SpecChecker(const Scenario& scenario, Problems& problems)
-      : scenario_(scenario),
+  SpecChecker(const KafkaSystem& system, const Scenario& scenario, Problems& problems)
+      : system_(system),
+        scenario_(scenario),
         spec_(spec_of(scenario)),
         problems_(problems),
         shape_is_known_(problems.was_read("cluster.brokers") &&
@@ -38,7 +39,7 @@ class SpecChecker {
 
     check_names();
     check_cluster();
-    check_settings(scenario_, shape_is_known_ && problems_.count() == 0, problems_);
+    check_settings(system_, scenario_, shape_is_known_ && problems_.count() == 0, problems_);
     if (nodes_are_known) check_actions(scenario_, problems_);
     check_producers();
     check_clients("producer", spec_.producers);
@@ -328,6 +329,7 @@ class SpecChecker {
                       "' makes a voter forget what it has promised: only \"all\" works with it");
   }
 
+  const KafkaSystem& system_;
   const Scenario& scenario_;
   const KafkaSpec& spec_;
   Problems& problems_;
@@ -338,7 +340,7 @@ class SpecChecker {
 }  // namespace
 
 void KafkaSystem::check(const Scenario& scenario, Problems& problems) const {
-  SpecChecker(scenario, problems).run();
+  SpecChecker(*this, scenario, problems).run();
   if (!spec_of(scenario).programs.empty() && scenario.system == this)
     problems.add("program",
                  "only a `faultline` with `app` runs applications. " + std::string(how_to_get_app));

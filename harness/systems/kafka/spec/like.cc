@@ -9,9 +9,7 @@
 #include "base/text.h"
 #include "harness/programs/server_programs.h"
 #include "harness/system.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
-#include "harness/systems/kafka/cluster/real_brokers.h"
 #include "harness/systems/kafka/spec/server_settings.h"
 #include "harness/systems/kafka/system.h"
 
@@ -50,6 +48,10 @@ constexpr auto kafka_servers =
                                   {"group.consumer.heartbeat.interval.ms", "5000"},
                                   {"transaction.max.timeout.ms", "900000"},
                                   {"log.flush.interval.messages", "9223372036854775807"}});
+
+// The checks that look into the brokers, for the row "not checked".
+constexpr const char* checks_inside_brokers =
+    "invariants of replicas, quorum and retention, final power loss";
 
 // The faults that our broker takes better than Kafka, whichever one it simulates.
 constexpr std::pair<FaultKind, std::string_view> faults_unlike_kafka[] = {
@@ -225,16 +227,6 @@ std::span<const ServerDefault> server_defaults(const Scenario& scenario) {
   if (is_like_kafka(scenario)) return kafka_servers;
   return std::span(quick_servers)
       .first(is_cluster(scenario) ? quick_servers.size() : defaults_of_sole_broker);
-}
-
-OwnFeatures own_features(Like like) {
-  if (like == Like::faultline) return {};
-  return {.fast_failover = false,
-          .eligible_leaders = like == Like::kafka_4,
-          .compares_logs = false,
-          .confirms_offsets = false,
-          .syncs_internal_topics = false,
-          .defers_after_refusal = false};
 }
 
 ClientTimes times_of(const Scenario& scenario, const Producer& producer) {

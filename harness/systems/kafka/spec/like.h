@@ -12,7 +12,6 @@
 #include <string_view>
 #include <utility>
 
-#include "broker/config/broker_config.h"
 #include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::harness {
@@ -33,7 +32,6 @@ std::string_view product_of(Like like);
 /// Returns the profile's default server settings, keyed as in server.properties.
 std::span<const std::pair<std::string_view, std::string_view>> server_defaults(
     const Scenario& scenario);
-OwnFeatures own_features(Like like);
 
 /// A client's timeouts and intervals. Each kind of client uses only some of them.
 struct ClientTimes {

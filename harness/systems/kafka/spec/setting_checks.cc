@@ -10,7 +10,6 @@
 #include "broker/config/topic_config.h"
 #include "broker/metadata/features.h"
 #include "harness/system.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/server_settings.h"
@@ -229,13 +228,6 @@ class Conflicts {
   Problems& problems_;
 };
 
-// Checks the servers' settings against each other, as the servers will have them.
-void check_together(const Scenario& scenario, const std::string& path, Problems& problems) {
-  const Result<std::vector<Server>> servers = plan_cluster(scenario, 1);
-  if (!servers) return problems.add(path, servers.error().detail);
-  Conflicts(scenario, problems).find();
-}
-
 // A level in cluster.first_config is no conflict, because an upgrade ends it.
 void check_metadata_version(const Scenario& scenario, Problems& problems) {
   const std::string key = "metadata.version.max";
@@ -319,7 +311,8 @@ void check_action(const Scenario& scenario, const std::string& path, const Timed
 
 }  // namespace
 
-void check_settings(const Scenario& scenario, bool shape_is_known, Problems& problems) {
+void check_settings(const KafkaSystem& system, const Scenario& scenario, bool shape_is_known,
+                    Problems& problems) {
   const KafkaSpec& spec = spec_of(scenario);
   const std::size_t before = problems.count();
   for (const auto& [table, settings] : {std::pair("cluster.config.", &spec.cluster.config),
@@ -338,8 +331,9 @@ void check_settings(const Scenario& scenario, bool shape_is_known, Problems& pro
   variant.faults.clear();
   ConfigMap& config = spec_of(variant).cluster.config;
   const auto check_variant = [&](const std::string& path) {
-    if (problems.count() == before && shape_is_known && problems.was_read("cluster.config"))
-      check_together(variant, path, problems);
+    if (problems.count() == before && shape_is_known && problems.was_read("cluster.config") &&
+        told(problems, path, system.check_server_settings(variant)))
+      Conflicts(variant, problems).find();
     config = spec.cluster.config;
   };
   check_variant("cluster.config");

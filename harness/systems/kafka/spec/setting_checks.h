@@ -3,11 +3,13 @@
 #pragma once
 
 #include "harness/scenario/scenario.h"
+#include "harness/systems/kafka/system.h"
 
 namespace faultline::harness {
 
 /// `shape_is_known` says whether the numbers of brokers and voters could be read.
-void check_settings(const Scenario& scenario, bool shape_is_known, Problems& problems);
+void check_settings(const KafkaSystem& system, const Scenario& scenario, bool shape_is_known,
+                    Problems& problems);
 
 /// Validates the [[action]] tables. Requires: the topics and the cluster's shape were read.
 void check_actions(const Scenario& scenario, Problems& problems);

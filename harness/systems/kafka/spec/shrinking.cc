@@ -11,7 +11,6 @@
 
 #include "checkers/rules.h"
 #include "harness/faults/words.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/system.h"

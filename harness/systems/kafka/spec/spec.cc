@@ -127,4 +127,20 @@ std::vector<std::string> client_names(const Scenario& scenario) {
   return names;
 }
 
+bool is_broker(const std::string& name) { return name.starts_with("broker-"); }
+
+std::int32_t server_id(const std::string& name) {
+  return std::stoi(name.substr(name.find('-') + 1));
+}
+
+std::string address_for_program(const Scenario& scenario, const std::string& server) {
+  const bool is_real = spec_of(scenario).programs.front().real_time && is_broker(server);
+  return is_real ? "127.0.0." + std::to_string(2 + server_id(server)) : server;
+}
+
+bool is_cluster(const Scenario& scenario) {
+  return spec_of(scenario).cluster.brokers.high > 1 ||
+         spec_of(scenario).cluster.dedicated_controllers.high;
+}
+
 }  // namespace faultline::harness

@@ -274,6 +274,21 @@ std::string action_text(const TimedAction& action);
 /// The node ids of dedicated controllers start here, above the ids of all brokers.
 inline constexpr std::int64_t first_controller_id = 1000;
 
+inline constexpr std::uint16_t broker_port = 9092;
+inline constexpr std::uint16_t controller_port = 9093;
+
+/// Returns whether the named server is a broker and not a dedicated controller.
+bool is_broker(const std::string& name);
+
+/// Returns a server's node id, which is the N in broker-N or controller-N.
+std::int32_t server_id(const std::string& name);
+
+/// Returns the host name that a server advertises when the scenario has a [[program]].
+std::string address_for_program(const Scenario& scenario, const std::string& server);
+
+/// Whether there is more than one process.
+bool is_cluster(const Scenario& scenario);
+
 /// The nodes of a scenario are named "broker-0", "controller-1000" for dedicated controllers, and
 /// "NAME-0", "NAME-1" for each client. If the scenario has not been sampled, these functions return
 /// every name that it can have.

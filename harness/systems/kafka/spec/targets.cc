@@ -5,6 +5,19 @@
 #include "harness/faults/topology.h"
 
 namespace faultline::harness {
+namespace {
+
+// Returns whether no fault of the scenario endangers data. Fault kinds before `mildest` are
+// ignored, and a wipe counts only for a single broker.
+bool none_breaks_promises(const Scenario& scenario, FaultKind mildest) {
+  return std::none_of(scenario.faults.begin(), scenario.faults.end(), [&](const FaultSpec& fault) {
+    const bool counts =
+        fault.kind == FaultKind::wipe ? !is_cluster(scenario) : fault.kind >= mildest;
+    return counts && endangers_data(scenario, fault.kind, fault);
+  });
+}
+
+}  // namespace
 
 std::optional<Target> parse_target(std::string_view text) {
   text = role_in(text);
@@ -34,6 +47,21 @@ bool may_lose_unsynced(const Scenario& scenario) {
            (is_of_disk && !only_delays);
   };
   return std::ranges::any_of(scenario.faults, may_lose, &FaultSpec::kind);
+}
+
+bool disks_keep_promises(const Scenario& scenario) {
+  return none_breaks_promises(scenario, FaultKind::bit_rot);
+}
+
+bool has_wrong_clocks(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.faults, [](const FaultSpec& fault) {
+    return fault.kind == FaultKind::clock_step || fault.kind == FaultKind::clock_drift ||
+           fault.kind == FaultKind::clock_freeze;
+  });
+}
+
+bool metadata_keep_promises(const Scenario& scenario) {
+  return none_breaks_promises(scenario, FaultKind::latent_sector_error);
 }
 
 }  // namespace faultline::harness

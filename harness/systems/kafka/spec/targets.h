@@ -51,4 +51,13 @@ bool endangers_data(const Scenario& scenario, FaultKind kind, const FaultParamet
 /// kill cannot, because the page cache outlives the process.
 bool may_lose_unsynced(const Scenario& scenario);
 
+/// Returns true if no fault destroys durable data, so that committed records stay committed. In a
+/// cluster, the other brokers know that a wiped broker is a new member. If the only broker is
+/// wiped, nothing is left.
+bool disks_keep_promises(const Scenario& scenario);
+/// Returns whether a fault of the scenario makes a wall clock wrong.
+bool has_wrong_clocks(const Scenario& scenario);
+/// Like disks_keep_promises(), for the metadata log, which detects corruption by its checksums.
+bool metadata_keep_promises(const Scenario& scenario);
+
 }  // namespace faultline::harness

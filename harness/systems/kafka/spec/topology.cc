@@ -2,16 +2,8 @@
 // target, and the servers' files.
 #include <algorithm>
 
-#include "broker/log/checkpoint/compaction_checkpoint.h"
-#include "broker/log/checkpoint/log_checkpoint.h"
-#include "broker/log/checkpoint/producer_checkpoint.h"
-#include "broker/log/segment/segment.h"
-#include "broker/metadata/topic_name.h"
-#include "broker/node/format.h"
-#include "broker/replica/repair/durable_extents.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
-#include "harness/systems/kafka/cluster/leader_observer.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
+#include "harness/systems/kafka/cluster/protocol_view.h"
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/system.h"
@@ -90,34 +82,6 @@ std::string why_vacant(const Scenario& scenario, Target::Kind kind, std::string_
   }
 }
 
-std::vector<std::string> server_files(const Scenario& scenario) {
-  std::vector<std::string> directories;
-  for (const Topic& topic : spec_of(scenario).topics) directories.push_back(topic.name + "-0/");
-  if (!groups_of(scenario).empty())
-    directories.push_back(std::string(metadata::offsets_topic) + "-0/");
-  if (!transactional_ids(scenario).empty())
-    directories.push_back(std::string(metadata::transactions_topic) + "-0/");
-  for (const Admin& admin : spec_of(scenario).admins)
-    directories.push_back(admin.name + "-0-scratch-0-0/");
-
-  const std::string segment = segment_file_name(0);
-  const std::string draft =
-      SegmentName{/*base_offset=*/0, /*next_offset=*/1, /*generation=*/1}.text() +
-      std::string(draft_suffix);
-  std::vector<std::string> files{"quorum/vote", "quorum/log", "quorum/promises",
-                                 "quorum/snapshot-0-0"};
-  for (const std::string_view file : {meta_file, meta_copy_file, extents_file})
-    files.emplace_back(file);
-  for (const std::string& directory : directories) {
-    for (const std::string_view file : std::initializer_list<std::string_view>{
-             segment, "partition.metadata", checkpoint_file, epoch_file, damage_file, producer_file,
-             compaction_file, draft}) {
-      files.push_back(directory + std::string(file));
-    }
-  }
-  return files;
-}
-
 }  // namespace
 
 Topology KafkaSystem::topology(const Scenario& scenario) const {
@@ -137,27 +101,13 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
                 true}},
       .usual_victims = brokers,
       .internal = spec_of(scenario).cluster.dedicated_controllers.low ? voters : NodeNames(),
-      .own_faults = {FaultKind::stop, FaultKind::rename_host},
-      .files = server_files(scenario),
-      .observers = {std::string(end_reader_name), std::string(leader_observer_name),
+      .own_faults = {FaultKind::stop},
+      .observers = {std::string(end_reader_name), std::string(observer_name),
                     std::string(share_observer_name)}};
 
   for (const TimedAction& action : spec_of(scenario).actions) {
     if (!action.name.empty()) topology.actions.push_back(action.name);
   }
-  if (is_cluster(scenario)) {
-    topology.own_faults.insert(
-        topology.own_faults.end(),
-        {FaultKind::start_empty, FaultKind::reformat, FaultKind::restore_backup,
-         FaultKind::copy_directory, FaultKind::found_anew, FaultKind::force_recovery});
-  }
-  if (has_program_brokers(scenario)) {
-    topology.own_faults = {FaultKind::stop};
-    topology.files.clear();
-  }
-  if (spec_of(scenario).cluster.directories.high > 1)
-    topology.own_faults.insert(topology.own_faults.end(),
-                               {FaultKind::directory_failure, FaultKind::directory_loss});
 
   for (const Members* group : groups_of(scenario)) {
     NodeSet& members = topology.sets.emplace_back(NodeSet{"member of " + group->name, {}});

@@ -5,7 +5,7 @@
 
 #include "base/text.h"
 #include "harness/systems/kafka/linearizability.h"
-#include "harness/systems/kafka/monitors/commit_monitor.h"
+#include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 
 namespace faultline::harness {
@@ -118,14 +118,14 @@ void promise_retention(RunState& state, checkers::LogPromises& promises) {
     if (gap.empty() && limits.bytes && !has_all_sizes(state, policy.partition))
       gap = "transactions and retries without idempotence take space that no client sees";
     // In the simulator the log start moves on after the final read, over compacted records too.
-    if (gap.empty() && limits.age && state.served_logs && compacts(state.scenario, partition.topic))
+    if (gap.empty() && limits.age && state.sees_inside && compacts(state.scenario, partition.topic))
       continue;
     if (gap.empty()) {
       policy.deleted_below = requested;
       if (limits.age) policy.retention = *limits.age - age_error(state);
       policy.retention_bytes = limits.bytes;
       policy.resets_to_start = !compacts(state.scenario, partition.topic);
-    } else if (!state.served_logs || limits.age) {
+    } else if (!state.sees_inside || limits.age) {
       state.run.result.exemptions.push_back({"retention of " + to_string(partition), gap});
     }
   }

@@ -6,7 +6,6 @@
 #include "broker/client/admin/admin.h"
 #include "broker/protocol/messages/elect_leaders.h"
 #include "harness/run/client_pause.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/scripts/player.h"
 #include "harness/systems/kafka/workloads/access_load.h"
 #include "harness/systems/kafka/workloads/conformance.h"

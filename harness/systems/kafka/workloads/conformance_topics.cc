@@ -4,7 +4,6 @@
 #include <array>
 
 #include "broker/client/admin/admin_groups.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/workloads/conformance.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
 

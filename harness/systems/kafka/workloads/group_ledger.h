@@ -12,7 +12,7 @@
 
 #include "base/time.h"
 #include "base/topic_partition.h"
-#include "harness/systems/kafka/liveness/liveness_failure.h"
+#include "harness/systems/kafka/liveness_failure.h"
 
 namespace faultline::harness {
 

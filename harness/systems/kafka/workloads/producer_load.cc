@@ -7,7 +7,6 @@
 #include "broker/client/producer/transactional_producer.h"
 #include "broker/protocol/partitioner.h"
 #include "harness/run/client_pause.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/topics/retained_topics.h"

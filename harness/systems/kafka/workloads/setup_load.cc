@@ -10,7 +10,6 @@
 #include "broker/client/consumer/consumer.h"
 #include "broker/client/producer/producer.h"
 #include "harness/run/run.h"
-#include "harness/systems/kafka/monitors/served_log.h"
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/topics/retained_topics.h"
@@ -156,16 +155,16 @@ class FinalReader {
   }
 
   // Identifies the log that is being read, because the rules of compaction hold for one copy of it.
-  // Returns nothing for other topics, and for brokers that are a program.
+  // Returns nothing for other topics.
   std::vector<ServedLog> compacted_copy(const TopicPartition& partition) const {
-    if (!state_.served_logs || !compacts(state_.scenario, partition.topic)) return {};
-    return state_.served_logs(partition);
+    if (!compacts(state_.scenario, partition.topic)) return {};
+    return state_.view->served_logs(partition);
   }
 
   // RetentionMonitor hears each deletion of a simulated broker. Other brokers are asked for their
   // log start, and the history has to justify it.
   client::ClientResult<> note_log_start(const TopicPartition& partition) {
-    if (state_.served_logs) return {};
+    if (state_.sees_inside) return {};
     const RetentionLimits limits = retention_limits(state_, partition.topic);
     if (!limits.age && !limits.bytes) return {};
 
@@ -402,7 +401,7 @@ void remake_topic(Env& env, RunState& state, client::Admin& admin, const std::st
     return;
 
   for (;;) {
-    const std::optional<Uuid> sole = state.sole_topic(name);
+    const std::optional<Uuid> sole = state.view->sole_topic(name);
     if (sole && *sole != id) return state.remade.stands(name, *sole);
     if (!sleep_until(after(env.clock.now(), between_attempts))) return;
   }

@@ -1,1 +1,1 @@
-faultline_test(campaign DEPS campaign kafka)
+faultline_test(campaign DEPS campaign broker_system)

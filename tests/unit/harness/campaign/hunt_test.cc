@@ -10,8 +10,8 @@
 #include "harness/hunt/corpus.h"
 #include "harness/hunt/profiles.h"
 #include "harness/hunt/runner.h"
+#include "harness/systems/broker/system.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "harness/systems/kafka/system.h"
 #include "scenarios.h"
 
 namespace faultline::harness {
@@ -54,9 +54,9 @@ TEST_CASE(
     const harness::Scenario fault_free = small_profile(more);
     REQUIRE_FALSE(has_faults(fault_free));
     harness::Scenario profile = fault_free;
-    kafka_system().add_usual_faults(profile);
+    kafka_system().hunting().add_usual_faults(profile);
     CHECK(harness::scenario_from(harness::write_scenario(profile)) == profile);
-    CHECK_FALSE(profile.system->promises_timing(profile));
+    CHECK_FALSE(profile.system->hunting().promises_timing(profile));
     CHECK(profile.chaos.families.contains("kill_coordinator") ==
           !spec_of(fault_free).groups.empty());
     const std::vector<harness::FaultSpec> faults = sample_random(profile, 1).scenario.faults;

@@ -5,8 +5,8 @@
 
 #include "catch2.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/systems/broker/system.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "harness/systems/kafka/system.h"
 
 namespace faultline::harness {
 

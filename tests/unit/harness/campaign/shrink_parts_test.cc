@@ -4,8 +4,8 @@
 
 #include "catch2.h"
 #include "harness/scenario/sampling.h"
+#include "harness/systems/broker/system.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "harness/systems/kafka/system.h"
 #include "scenarios.h"
 
 using namespace faultline;
@@ -124,11 +124,11 @@ TEST_CASE("shrink: a removed setting gets its default value") {
 TEST_CASE("shrink: fewer replicas give a weaker guarantee if a fault destroys records on a disk") {
   Scenario fewer = cluster_scenario();
   spec_of(fewer).cluster.config.clear();
-  CHECK(kafka_system().may_shrink_to(fewer, cluster_scenario(), "lost-write"));
+  CHECK(kafka_system().shrinking().may_shrink_to(fewer, cluster_scenario(), "lost-write"));
   fewer.faults[0].kind = harness::FaultKind::lying_flush;
-  CHECK_FALSE(kafka_system().may_shrink_to(fewer, cluster_scenario(), "lost-write"));
+  CHECK_FALSE(kafka_system().shrinking().may_shrink_to(fewer, cluster_scenario(), "lost-write"));
   fewer.faults[0].kind = harness::FaultKind::power_loss;
-  CHECK(kafka_system().may_shrink_to(fewer, cluster_scenario(), "lost-write"));
+  CHECK(kafka_system().shrinking().may_shrink_to(fewer, cluster_scenario(), "lost-write"));
   spec_of(fewer).topics[0].config["flush.messages"] = {"1000"};
-  CHECK_FALSE(kafka_system().may_shrink_to(fewer, cluster_scenario(), "lost-write"));
+  CHECK_FALSE(kafka_system().shrinking().may_shrink_to(fewer, cluster_scenario(), "lost-write"));
 }

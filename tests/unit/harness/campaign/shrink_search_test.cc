@@ -8,8 +8,8 @@
 #include "catch2.h"
 #include "harness/shrink/parts.h"
 #include "harness/shrink/shrink.h"
+#include "harness/systems/broker/system.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "harness/systems/kafka/system.h"
 #include "scenarios.h"
 #include "tier.h"
 

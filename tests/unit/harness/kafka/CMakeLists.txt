@@ -1,1 +1,1 @@
-faultline_test(kafka INCLUDES ../../broker/server DEPS kafka assess verify log_checker)
+faultline_test(kafka INCLUDES ../../broker/server DEPS broker_system assess verify log_checker)

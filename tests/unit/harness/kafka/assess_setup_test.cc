@@ -3,11 +3,11 @@
 #include "broker/config/kafka_keys.h"
 #include "catch2.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/assess/input/setup_reader.h"
-#include "harness/systems/kafka/assess/model.h"
-#include "harness/systems/kafka/assess/runs.h"
+#include "harness/systems/broker/assess/input/setup_reader.h"
+#include "harness/systems/broker/assess/model.h"
+#include "harness/systems/broker/assess/runs.h"
+#include "harness/systems/broker/system.h"
 #include "harness/systems/kafka/spec/like.h"
-#include "harness/systems/kafka/system.h"
 
 using namespace faultline;
 using namespace faultline::harness;

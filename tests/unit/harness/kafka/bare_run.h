@@ -1,7 +1,7 @@
 // The state of a run that has no deployment, for tests of single parts.
 #pragma once
 
-#include "harness/systems/kafka/run_state.h"
+#include "harness/systems/broker/broker_state.h"
 
 namespace faultline::harness {
 
@@ -12,7 +12,7 @@ struct BareRun {
   const SampledScenario sampled;
   const RunOptions options{};
   Run run;
-  RunState state{run};
+  BrokerState state{run};
 };
 
 }  // namespace faultline::harness

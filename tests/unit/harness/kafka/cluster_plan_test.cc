@@ -1,12 +1,12 @@
-#include "harness/systems/kafka/cluster/cluster_plan.h"
+#include "harness/systems/broker/cluster/cluster_plan.h"
 
 #include <set>
 
 #include "catch2.h"
 #include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/systems/broker/system.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "harness/systems/kafka/system.h"
 
 using namespace faultline;
 using namespace faultline::harness;

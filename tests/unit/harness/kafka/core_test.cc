@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/liveness/surviving_majority.h"
+#include "harness/systems/broker/liveness/surviving_majority.h"
 
 #include <set>
 
@@ -7,9 +7,9 @@
 #include "harness/run/run.h"
 #include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/cluster/cluster_plan.h"
+#include "harness/systems/broker/cluster/cluster_plan.h"
+#include "harness/systems/broker/system.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "harness/systems/kafka/system.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -65,7 +65,7 @@ std::size_t demanded_of(const Partitioned& partition, const std::string& more = 
   const Scenario scenario = scenario_of(std::string(three) + more);
   sim::World world({});
   BareRun bare(scenario, 1, world);
-  const RunState& state = bare.state;
+  const BrokerState& state = bare.state;
   return demanded(state, last_two, image_of(partition)).size();
 }
 
@@ -99,7 +99,7 @@ TEST_CASE("core: the seed determines which servers are frozen, and how") {
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     sim::World world({});
     BareRun bare(scenario, seed, world);
-    const RunState& state = bare.state;
+    const BrokerState& state = bare.state;
     const Core core = sample_core(state, nullptr);
     REQUIRE(sample_core(state, nullptr).rest == core.rest);
     frozen.insert(core.rest);

@@ -14,8 +14,8 @@
 #include "broker/client/producer/producer.h"
 #include "catch2.h"
 #include "cluster_world.h"
+#include "harness/systems/broker/system.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "harness/systems/kafka/system.h"
 
 using namespace faultline;
 using namespace faultline::harness;

@@ -3,8 +3,8 @@
 #include "harness/run/run.h"
 #include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/systems/broker/system.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "harness/systems/kafka/system.h"
 
 using namespace faultline;
 using namespace faultline::harness;

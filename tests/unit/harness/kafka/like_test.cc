@@ -5,7 +5,7 @@
 #include "catch2.h"
 #include "harness/run/run.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/system.h"
+#include "harness/systems/broker/system.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -59,7 +59,7 @@ TEST_CASE("like: the retries of a Java producer without idempotence overtake eac
 
 TEST_CASE("like: the conditions name the profile, and each timeout that is shorter than Kafka's") {
   const auto conditions = [](const std::vector<std::string>& settings) {
-    return kafka_system().conditions(small_cluster_with(settings).scenario);
+    return kafka_system().reporting().conditions(small_cluster_with(settings).scenario);
   };
   CHECK(conditions({"like=kafka-4"}).size() == 1);
   CHECK_THAT(conditions({"like=kafka-3"}).at(0).text,

@@ -2,9 +2,9 @@
 
 #include "bare_run.h"
 #include "catch2.h"
+#include "harness/systems/broker/system.h"
 #include "harness/systems/kafka/run_state.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "harness/systems/kafka/system.h"
 
 using namespace faultline;
 using namespace faultline::harness;

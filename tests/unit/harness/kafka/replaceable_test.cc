@@ -1,6 +1,6 @@
 // Tests which disks can be wiped, using four real brokers. Three are voters of the metadata quorum,
 // and the fourth is not.
-#include "harness/systems/kafka/faults/replaceable.h"
+#include "harness/systems/broker/faults/replaceable.h"
 
 #include <algorithm>
 
@@ -8,7 +8,7 @@
 #include "broker/client/producer/producer.h"
 #include "catch2.h"
 #include "cluster_world.h"
-#include "harness/systems/kafka/monitors/cluster_monitor.h"
+#include "harness/systems/broker/monitors/cluster_monitor.h"
 
 using namespace faultline;
 using namespace faultline::harness;

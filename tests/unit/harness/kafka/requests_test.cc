@@ -3,7 +3,7 @@
 #include "catch2.h"
 #include "harness/run/run.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/system.h"
+#include "harness/systems/broker/system.h"
 
 using namespace faultline;
 using namespace faultline::harness;

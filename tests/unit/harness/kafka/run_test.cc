@@ -6,9 +6,9 @@
 
 #include "catch2.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/built_in_scenarios.h"
+#include "harness/systems/broker/built_in_scenarios.h"
+#include "harness/systems/broker/system.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "harness/systems/kafka/system.h"
 #include "harness/systems/kafka/workloads/record_number.h"
 
 using namespace faultline;

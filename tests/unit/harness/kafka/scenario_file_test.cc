@@ -1,5 +1,5 @@
+#include "harness/systems/broker/system.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "harness/systems/kafka/system.h"
 
 TEST_CASE("scenario file: acks may be a number") {
   const auto problem_of = [](const std::string& text) {

@@ -1,1 +1,1 @@
-faultline_test(outputs DEPS kafka campaign operations zookeeper_system)
+faultline_test(outputs DEPS broker_system campaign operations zookeeper_system)

@@ -47,7 +47,7 @@ inline void check_hunted(const Scenario& profile, RandomStream& random) {
   check_written(profile);
   std::vector<std::string> probes;
   for (const Probe* probe : system.catalog().probes) {
-    if (system.can_reach(*probe, profile)) probes.emplace_back(probe->name);
+    if (system.targeting().can_reach(*probe, profile)) probes.emplace_back(probe->name);
   }
   Attempt attempt = sample_swarm(profile, random.next());
   for (int step = 0; step < 3; ++step)

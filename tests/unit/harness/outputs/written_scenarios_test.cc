@@ -1,6 +1,6 @@
 #include "written_scenarios.h"
 
-#include "harness/systems/kafka/system.h"
+#include "harness/systems/broker/system.h"
 #include "harness/systems/operations/system.h"
 #include "harness/systems/zookeeper/system.h"
 

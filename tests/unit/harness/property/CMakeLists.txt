@@ -1,1 +1,1 @@
-faultline_test(property DEPS property kafka LIBS rapidcheck)
+faultline_test(property DEPS property broker_system LIBS rapidcheck)

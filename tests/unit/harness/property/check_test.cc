@@ -5,9 +5,9 @@
 
 #include "catch2.h"
 #include "harness/campaign/files.h"
-#include "harness/systems/kafka/property/rapidcheck.h"
+#include "harness/systems/broker/property/rapidcheck.h"
+#include "harness/systems/broker/system.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "harness/systems/kafka/system.h"
 #include "runtime/sync.h"
 
 using namespace faultline;

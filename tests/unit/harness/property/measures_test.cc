@@ -4,7 +4,7 @@
 #include "catch2.h"
 #include "harness/property/check.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/kafka/system.h"
+#include "harness/systems/broker/system.h"
 
 using namespace faultline;
 using namespace faultline::property;

@@ -1,1 +1,1 @@
-faultline_test(tampering DEPS kafka zookeeper_system client_checker LIBS rapidcheck)
+faultline_test(tampering DEPS broker_system zookeeper_system client_checker LIBS rapidcheck)

@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/systems/kafka/system.h"
+#include "harness/systems/broker/system.h"
 #include "tampering.h"
 #include "tier.h"
 

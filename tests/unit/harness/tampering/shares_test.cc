@@ -1,7 +1,7 @@
 // Tampers with the histories of share groups. checkers/corpus has a minimal history for each rule.
 #include <algorithm>
 
-#include "harness/systems/kafka/system.h"
+#include "harness/systems/broker/system.h"
 #include "tampering.h"
 #include "tier.h"
 

@@ -1,0 +1,19 @@
+// The brokers of `run --real`. They get the settings that they would have in the simulator, and are
+// set up with the commands of an operator.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/run/run.h"
+#include "harness/run/servers.h"
+
+namespace faultline::harness {
+
+/// Implements Hosting::fit_to_real_servers().
+Result<std::vector<std::string>> fit_to_real_brokers(Scenario& scenario);
+
+std::unique_ptr<Servers> add_real_brokers(Run& run);
+
+}  // namespace faultline::harness

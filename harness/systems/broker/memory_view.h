@@ -1,0 +1,30 @@
+// MemoryView reads the state of our simulated brokers from their memory, so it is never late.
+#pragma once
+
+#include "harness/systems/broker/cluster/simulated_brokers.h"
+#include "harness/systems/kafka/cluster/cluster_view.h"
+
+namespace faultline::harness {
+
+class MemoryView final : public ClusterView {
+ public:
+  MemoryView(BrokerState& state, const SimulatedBrokers& brokers)
+      : state_(state), brokers_(brokers) {}
+
+  bool begin() override { return true; }
+  std::vector<std::int32_t> ids_of(const Target& target) const override;
+  Stability stability() override;
+  LivenessFailure not_converged() const override;
+  Uuid topic_id(const std::string& name) const override;
+  std::optional<Uuid> sole_topic(const std::string& name) const override;
+  std::vector<ServedLog> served_logs(const TopicPartition& partition) const override;
+  std::optional<std::int64_t> replica_lag(const TopicPartition& partition) const override;
+  std::vector<reports::Row> status() const override;
+
+ private:
+  BrokerState& state_;
+  const SimulatedBrokers& brokers_;
+  Stability last_;
+};
+
+}  // namespace faultline::harness
