@@ -83,6 +83,20 @@ TEST_CASE_METHOD(Rig,
   CHECK(state() == "classic Empty");
 }
 
+TEST_CASE_METHOD(Rig, "classic: a member's session restarts when a rebalance fails its SyncGroup") {
+  const auto [a, b] = classic_pair("one", "two");
+  join(join_request(a, "one"));
+  REQUIRE(joined(join(join_request(b, "two"))).generation_id == 3);
+  const RequestId follower = sync(b, 3);
+  pass(5s);
+  REQUIRE(leave(a, "one") == ErrorCode::none);
+  CHECK(synced(follower).error_code == ErrorCode::rebalance_in_progress);
+  pass(9s);
+  CHECK(state() == "classic PreparingRebalance");
+  pass(2s);  // The member is static, so only the end of its session can remove it.
+  CHECK(state() == "classic Empty");
+}
+
 TEST_CASE_METHOD(Rig,
                  "classic: a new coordinator goes on with the generation, and ends the sessions of "
                  "silent members") {

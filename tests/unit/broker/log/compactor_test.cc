@@ -129,6 +129,39 @@ TEST_CASE("compactor: a failure or a crash at any disk call preserves every key'
   }
 }
 
+TEST_CASE("compactor: a kill, and then a power loss during recovery, preserve every key's value") {
+  bool done = false;
+  for (int calls = 0; !done; ++calls) {
+    CAPTURE(calls);
+    CompactedLog node;
+    node.fill();
+    const CompactedLog::Table before = node.table();
+    node.disk.calls_left = calls;
+    done = node.compact().has_value();
+    node.crash();
+    node.disk.calls_left.reset();
+
+    // The power fails before recovery has synced its removals.
+    std::vector<std::string> removed = node.disk.paths();
+    bool has_removed = false;
+    node.disk.before_call = [&](DiskCall call) -> Result<> {
+      has_removed |= call == DiskCall::remove;
+      if (has_removed && call == DiskCall::sync_dir) return Error(Errc::io_error);
+      return {};
+    };
+    static_cast<void>(node.open(LogOpen::existing));
+    node.crash();
+    node.disk.before_call = nullptr;
+    std::erase_if(removed, [&](const std::string& path) { return node.disk.exists(path); });
+    node.disk.lose_power();
+
+    // A disk may persist these removals and still lose an earlier rename that was not synced.
+    for (const std::string& path : removed) static_cast<void>(node.disk.remove(path, no_deadline));
+    REQUIRE(node.open(LogOpen::existing).has_value());
+    REQUIRE(node.table() == before);
+  }
+}
+
 TEST_CASE(
     "compactor: a compacted log is not truncated, and a crash while it starts over leaves all or "
     "nothing") {

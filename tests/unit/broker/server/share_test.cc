@@ -314,6 +314,23 @@ TEST_CASE_METHOD(ShareLeaderWorld, "share: a slow member gets its partitions in 
   });
 }
 
+// A process cancels all fibers when an exception escapes from one, and exits once they have ended.
+TEST_CASE_METHOD(ShareLeaderWorld, "share: cancellation ends the retries of dead letters") {
+  as_client([](Env& env) {
+    ShareMember member(env, "m");
+    member.set("errors.deadletterqueue.topic.name", "dlq.absent");
+    member.expect("0-3x1");
+    member.ack(0, 3, AcknowledgeType::reject);
+    pass(env, 5s);
+  });
+  TaskGroup& fibers = broker(1).shares().commons().tasks;
+  REQUIRE(broker(1).shares().commons().dead_letter_failures > 0);
+  REQUIRE(fibers.size() > 0);
+  world.schedule(world.now(), [&] { fibers.cancel(); });
+  world.run_for(1s);
+  CHECK(fibers.size() == 0);
+}
+
 TEST_CASE_METHOD(ShareLeaderWorld, "share: a deleted group gets no dead letters") {
   as_client([](Env& env) {
     ShareMember member(env, "m");
