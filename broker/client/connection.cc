@@ -119,9 +119,8 @@ ClientResult<Version> Connection::version_of(ApiKey key, Version version_max) co
   const auto common =
       number < core_->common_versions.size() ? core_->common_versions[number] : std::nullopt;
   if (!common || common->first > version_max) {
-    return Error(Errc::unsupported,
-                 fmt::format("{}: the broker at {} speaks no version of it that this client does",
-                             protocol::to_string(key), to_string(peer())));
+    return Error(Errc::unsupported, fmt::format("{}: the broker at {} {}", protocol::to_string(key),
+                                                to_string(peer()), no_common_version));
   }
   return std::min(common->second, version_max);
 }

@@ -89,7 +89,7 @@ class Settlement {
     if (bug(bugs::kip_966)) trust_last_isr_member();
     if (!rules_.eligible_leaders) trust_last_isr_member();
 
-    if (!rules_.compares_logs) return remember_last_leader(had_all);
+    if (!rules_.compares_logs) return remember_last_leader();
     // These replicas once had all committed records, and nothing has been committed since. If no
     // complete replica is left, their logs are worth waiting for.
     const std::vector<BrokerId> worth_asking =
@@ -101,9 +101,11 @@ class Settlement {
     });
   }
 
-  // The last leader is the first member of the ELR for as long as it is eligible.
-  void remember_last_leader(const std::vector<BrokerId>& had_all) {
+  // The last leader is the first member of the ELR for as long as it is eligible. It is
+  // remembered even if a new min.insync.replicas clears the ELR.
+  void remember_last_leader() {
     if (!next_.isr.empty()) return;
+    const std::vector<BrokerId> had_all = united(before_.isr, before_.elr);
     std::vector<BrokerId> last = before_.last_known_elr;
     if (last.empty() && !had_all.empty()) last = {had_all.front()};
     next_.last_known_elr = filtered(last, [&](BrokerId id) {
@@ -180,7 +182,8 @@ class Settlement {
   // Makes every replica a candidate if all complete replicas have lost their disks. A replica that
   // had been lagging then has more records than they do.
   void ask_all_replicas() {
-    if (next_.isr.empty() && next_.elr.empty() && next_.last_known_elr.empty())
+    if (rules_.compares_logs && next_.isr.empty() && next_.elr.empty() &&
+        next_.last_known_elr.empty())
       next_.last_known_elr = next_.replicas;
   }
 

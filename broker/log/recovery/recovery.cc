@@ -442,9 +442,10 @@ Result<> Recovery::make_durable() {
   const bool untouched =
       report_.verdict == RecoveryReport::Verdict::clean && files_.leftovers.empty() && !may_be_new;
   for (const auto& segment : log_.segments) {
-    const bool above_recovery_point =
-        segment->next_offset > log_.checkpoint.recovery_point || segment == log_.segments.back();
-    bool needs_sync = !untouched && above_recovery_point;
+    // The last segment only looks untouched if a process has appended to it, cut that off again,
+    // and died before the cut was synced.
+    bool needs_sync = segment == log_.segments.back() ||
+                      (!untouched && segment->next_offset > log_.checkpoint.recovery_point);
     // Known bug: batches that could be read count as synced.
     if (bug(bugs::kafka_10101)) needs_sync = false;
     if (needs_sync) {

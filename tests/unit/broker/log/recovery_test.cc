@@ -88,6 +88,23 @@ TEST_CASE_METHOD(LogFixture, "recovery: a log that was closed is not checked aga
   CHECK(log->log_end() == 6);
 }
 
+// A process may have appended and cut that off again, without a sync. No checkpoint shows that.
+TEST_CASE_METHOD(LogFixture, "recovery: the last segment of a closed log is synced all the same") {
+  REQUIRE(open().has_value());
+  REQUIRE(append_stable(make_batch()).has_value());
+  in_fiber([&] { REQUIRE(log->close().has_value()); });
+  crash();
+  int syncs = 0;
+  disk.before_call = [&](DiskCall call) {
+    syncs += call == DiskCall::sync ? 1 : 0;
+    return Result<>();
+  };
+  REQUIRE(open(LogOpen::existing).has_value());
+  disk.before_call = nullptr;
+  CHECK(report.verdict == RecoveryReport::Verdict::clean);
+  CHECK(syncs == 1);
+}
+
 TEST_CASE_METHOD(LogFixture,
                  "recovery: the name of a segment that a killed process had just made is not taken "
                  "for durable") {
