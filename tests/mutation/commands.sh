@@ -8,7 +8,7 @@ cmd_mutants() {
   local copy=$ROOT/build/written-mutants tests=()
   [[ ${1:-} != edit && ${1:-} != refresh ]] || exec "${overlay[@]}" "$1"
   if [[ ${1:-} != written ]]; then
-    locked mutants
+    [[ " $* " == *" --help "* ]] || locked mutants
     PYTHONPATH=$ROOT/tests exec "$PYTHON" -B "$ROOT/tests/mutation/generated.py" "$@"
   fi
 
