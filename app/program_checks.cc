@@ -463,13 +463,20 @@ class ProgramChecker {
 void ApplicationSystem::check(const Scenario& scenario, Problems& problems) const {
   cluster_.check(scenario, problems);
   const std::vector<Program>& programs = programs_of(scenario);
-  if (programs.empty() || !problems.all_was_read()) return;
+  if (!has_programs(scenario) || !problems.all_was_read()) return;
   if (applications_of(scenario).empty())
     return problems.add("program", "expected an application, which has `reads` or `writes`");
   cluster().check_tables(scenario, problems);
   check_names(programs, problems);
-  for (std::size_t index = 0; index < programs.size(); ++index)
+  for (std::size_t index = 0; index < programs.size(); ++index) {
+    const std::string path = item_path("program", index);
     ProgramChecker(scenario, index, problems).check();
+    if (programs[index].role() == Role::server)
+      refuse_keys_of_servers(programs[index], path, problems);
+    if (!programs[index].inherit_environment.empty())
+      problems.add(path + ".inherit_environment",
+                   "the programs of an application's test inherit all variables");
+  }
   check_faults_of_program(scenario, problems);
 }
 

@@ -35,6 +35,7 @@ Topology ApplicationSystem::topology(const Scenario& scenario) const {
   Topology topology = cluster_.topology(scenario);
   if (!has_programs(scenario)) return topology;
 
+  topology.has_server_programs = false;
   if (has_servers(scenario)) topology.files.clear();
   add_programs(topology, programs_of(scenario));
   topology.sets.push_back({"all programs", topology.programs, true});
@@ -43,7 +44,7 @@ Topology ApplicationSystem::topology(const Scenario& scenario) const {
   // A program resolves only the names that its machine knew at startup, so no broker can be
   // renamed.
   std::erase_if(topology.own_faults, [](FaultKind kind) {
-    return kind == FaultKind::rename_host || is_of_operator(kind);
+    return kind == FaultKind::rename_host || is_of_operator(kind) || is_of_server_program(kind);
   });
   for (const FaultInfo& info : fault_infos()) {
     if (is_of_program(info.kind)) topology.own_faults.push_back(info.kind);

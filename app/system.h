@@ -38,6 +38,13 @@ class ApplicationSystem : public System,
   std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override {
     return cluster_.hosting().external_programs(scenario);
   }
+  void record_environment(Scenario& scenario, bool is_from_report) const override {
+    cluster_.hosting().record_environment(scenario, is_from_report);
+  }
+  Result<std::vector<std::string>> fit_to_cluster(Scenario& scenario,
+                                                  const Scenario& cluster) const override {
+    return cluster_.hosting().fit_to_cluster(scenario, cluster);
+  }
   bool is_forkable(const Scenario& scenario) const override {
     return cluster_.hosting().is_forkable(scenario);
   }

@@ -230,8 +230,10 @@ inline constexpr std::string_view read_atomic_cycle_process = "read-atomic-cycle
 inline constexpr std::string_view causal_cycle = "causal-cycle";
 
 // The harness itself.
+inline constexpr std::string_view server_assertion = "server-assertion";
 inline constexpr std::string_view unexpected_error = "unexpected-error";
 inline constexpr std::string_view no_progress = "no-progress";
+inline constexpr std::string_view server_error = "server-error";
 inline constexpr std::string_view server_exited = "server-exited";
 inline constexpr std::string_view write_stall = "write-stall";
 inline constexpr std::string_view slow_produce = "slow-produce";

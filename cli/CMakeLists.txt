@@ -5,7 +5,8 @@ faultline_component(commands SUBFOLDERS common testing COLD
   PRIVATE_LIBS CLI11::CLI11)
 
 faultline_component(cli COLD
-  SUBFOLDERS . admin assess client cluster doctor histories node reference verify zookeeper
+  SUBFOLDERS . admin assess client cluster conformance doctor histories node reference verify
+    zookeeper
   DEPS commands broker_system assess verify formats log_checker linearizability
     isolation messaging registry
     health admin client asio zookeeper_system zookeeper_health programs_system operations proxy

@@ -19,6 +19,7 @@ void add_doctor_command(CLI::App& app, CommandLine& line);
 void add_assess_command(CLI::App& app, CommandLine& line);
 void add_client_commands(CLI::App& app, CommandLine& line);
 void add_cluster_commands(CLI::App& app, CommandLine& line);
+void add_conformance_command(CLI::App& app, CommandLine& line);
 void add_history_commands(CLI::App& app, CommandLine& line);
 void add_node_commands(CLI::App& app, CommandLine& line);
 /// `project_file_schema` is null in a program without `app/`.

@@ -22,7 +22,7 @@ void sort_commands(CLI::App& app) {
     for (const char* name : names) app.get_subcommand(name)->group(heading);
   };
   list("Test your application or your Kafka",
-       {"init", "app", "debug", "assess", "verify", "doctor"});
+       {"init", "app", "debug", "assess", "verify", "conformance", "doctor"});
   list("Simulate scenarios, and explain failures",
        {"run", "shrink", "why", "report", "known-bugs", "hunt"});
   list("Check recorded histories", {"check", "convert"});
@@ -67,6 +67,7 @@ void add_all_commands(CLI::App& app, CommandLine& line, const std::optional<AppP
   }
   add_assess_command(app, line);
   add_verify_command(app, line);
+  add_conformance_command(app, line);
   add_doctor_command(app, line);
   add_reference_commands(app, line, part ? part->project_file_schema : nullptr);
 

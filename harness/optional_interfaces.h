@@ -79,8 +79,9 @@ class Hosting {
  public:
   virtual ~Hosting() = default;
 
-  /// Makes the paths in the system's tables absolute. `folder` is that of the scenario's file.
-  virtual void resolve_paths(Scenario& /*scenario*/, const std::string& /*folder*/) const {}
+  /// Writes into the system's tables what their programs would take from this process, such as PATH
+  /// and the working directory. So a report has that too.
+  virtual void record_environment(Scenario& /*scenario*/, bool /*is_from_report*/) const {}
   /// Called once before the runs of a command. Their processes inherit what this function computes.
   /// Errors: a message for the user.
   virtual Result<> prepare(const Scenario& /*scenario*/) const { return {}; }
@@ -96,6 +97,12 @@ class Hosting {
   /// test. The detail is a message for the user.
   /// By default nothing is removed, and each server's function runs in a process of its own.
   virtual Result<std::vector<std::string>> fit_to_real_servers(Scenario& scenario) const;
+  /// Gives `scenario` the servers of `cluster`, for `--cluster`. Returns: what they cannot have or
+  /// do not promise to survive, and is left out. Errors: as above.
+  virtual Result<std::vector<std::string>> fit_to_cluster(Scenario& /*scenario*/,
+                                                          const Scenario& /*cluster*/) const {
+    return Error(Errc::unsupported, "only a scenario of Kafka can have other servers");
+  }
 };
 
 /// What the shrinker may take out of the system's own tables.

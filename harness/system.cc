@@ -119,7 +119,6 @@ void resolve_paths(Scenario& scenario, const std::string& folder) {
     if (property.command.words.empty() || property.directory.starts_with('/')) continue;
     property.directory = property.directory.empty() ? folder : folder + "/" + property.directory;
   }
-  scenario.system->hosting().resolve_paths(scenario, folder);
 }
 
 ExternalProgram property_program(const std::vector<std::string>& words,

@@ -150,8 +150,7 @@ class System {
 /// need the simulator. Requires: scenario.real is set.
 std::vector<reports::Row> real_conditions(const Scenario& scenario, const std::string& unchecked);
 
-/// Makes the paths of the properties and of the system's tables absolute. `folder` is that of the
-/// scenario's file.
+/// Makes the paths of the properties absolute. `folder` is that of the scenario's file.
 void resolve_paths(Scenario& scenario, const std::string& folder);
 
 ExternalProgram property_program(const std::vector<std::string>& words,

@@ -179,7 +179,8 @@ class World {
   std::optional<FileState> file_state(NodeId node, std::string_view path) const;
   /// Returns the names that have left the directory `path`, and that a power loss can bring back.
   std::vector<std::string> unsynced_removals(NodeId node, std::string_view path) const;
-  /// A disk has one such listener, which may call only the const functions of the world.
+  /// A disk has one such listener, which may call only schedule() and the const functions of the
+  /// world.
   void on_disk_step(NodeId node, DiskStepListener listener);
   /// Returns the entries of a directory ("" is the root), or none if `path` is not a directory.
   std::vector<DirectoryEntry> peek_directory(NodeId node, std::string_view path) const;

@@ -14,7 +14,7 @@ inline const std::vector<Program>& programs_of(const Scenario& scenario) {
   return programs_of(const_cast<Scenario&>(scenario));  // NOLINT(*-const-cast): it is only read.
 }
 
-inline bool has_programs(const Scenario& scenario) { return !programs_of(scenario).empty(); }
+inline bool has_programs(const Scenario& scenario) { return cluster().has_applications(scenario); }
 bool reads_output_of(const Program& reader, const Program& writer);
 /// Returns: the programs that are clients. Each comes after the programs whose output it reads.
 std::vector<const Program*> applications_of(const Scenario& scenario);

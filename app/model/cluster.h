@@ -37,6 +37,8 @@ class SimulatedCluster {
   virtual Catalog catalog() const = 0;
 
   virtual std::vector<Program>& programs_in(Scenario& scenario) const = 0;
+  /// Returns false if there are no programs, or if the cluster runs them itself as its own servers.
+  virtual bool has_applications(const Scenario& scenario) const = 0;
   /// Returns the number of partitions of each topic.
   virtual std::map<std::string, std::int64_t> topics_in(const Scenario& scenario) const = 0;
   virtual bool has_brokers(const Scenario& scenario) const = 0;

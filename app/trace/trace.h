@@ -14,13 +14,13 @@
 
 #include <functional>
 #include "app/records/comparison.h"
-#include "app/trace/assertions.h"
 #include "app/trace/file_trace.h"
 #include "app/trace/input_schedule.h"
 #include "app/trace/skipped_time.h"
 #include "app/trace/system_trace.h"
 #include "app/trace/turn.h"
 #include "app/trace/wire_trace.h"
+#include "harness/programs/assertions.h"
 #include "harness/programs/service_manager.h"
 
 namespace faultline::harness {

@@ -67,7 +67,7 @@ static void map_members(JsonMapping& json, LogPromises& it) {
   json("member_epochs", it.member_epoch_groups)("polls_take_turns", it.polls_take_turns);
   json.choice("dependencies", it.dependencies, {"", "reads", "writes"});
   json("linearizable", it.linearizable)("real_time", it.real_time);
-  json("has_all_commits", it.has_all_commits);
+  json("has_all_commits", it.has_all_commits)("generations_restart", it.generations_restart);
   json("read_uncommitted_processes", it.read_uncommitted_processes);
 }
 

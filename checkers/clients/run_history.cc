@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "base/stable_sort.h"
+#include "checkers/clients/printed_log.h"
 #include "checkers/coordination/check.h"
 #include "checkers/coordination/rules.h"
 #include "checkers/finding_list.h"
@@ -53,8 +54,10 @@ Result<Verdict> check_object(const ObjectHistory& object, const Guarantees& guar
     ++line;
   }
 
-  Verdict verdict =
-      TRY(formats::check_text(object.model, text, guarantees.tolerated, {object.initial, search}));
+  Verdict verdict = object.model == printed_log_checker
+                        ? TRY(check_printed_log(text, object, guarantees))
+                        : TRY(formats::check_text(object.model, text, guarantees.tolerated,
+                                                  {object.initial, search}));
   for (Finding& finding : verdict.findings) {
     std::erase_if(finding.witness, [&](auto index) { return index >= object.operations.size(); });
     for (std::uint32_t& operation : finding.witness) operation = object.operations[operation];
@@ -97,10 +100,16 @@ Result<Verdict> check_history(const RunHistory& history, linearizability::Option
   }
 
   search.names.processes = history.log.names.processes;
+  // Clients print each record for the checker of logs too, so its losses are not added.
+  Impact of_printed_log;
   for (const ObjectHistory& object : history.objects) {
-    if (is_promised && !object.model.empty())
-      add_part(verdict, TRY(check_object(object, guarantees, search)));
+    if (!is_promised || object.model.empty()) continue;
+    Verdict part = TRY(check_object(object, guarantees, search));
+    if (object.model == printed_log_checker) of_printed_log = std::exchange(part.impact, {});
+    add_part(verdict, std::move(part));
   }
+  if (verdict.impact == Impact() || of_printed_log.lost() > verdict.impact.lost())
+    verdict.impact = of_printed_log;
   // A bound is the user's own demand, so it holds whatever the system has promised.
   add_part(verdict, check_sessions_and_bounds(
                         {guarantees, history.log, {}, is_promised ? history.sessions : nullptr}));

@@ -45,6 +45,9 @@ struct EventLine {
   std::uint64_t number = 0;  // The line in the file that it was read from, or 0.
 };
 
+/// As ObjectHistory::model: sends and polls in the syntax of Jepsen's Kafka workload.
+inline constexpr std::string_view printed_log_checker = "log";
+
 /// The operations for one model or checker of `check --model`, in that checker's syntax.
 struct ObjectHistory {
   std::string model{};    // Empty if only the test program knows how to check the operations.

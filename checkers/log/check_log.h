@@ -162,6 +162,9 @@ struct LogPromises {
   /// member keeps its partitions, and may commit offsets for them, while other members have higher
   /// epochs.
   std::vector<std::string> member_epoch_groups{};
+  /// Whether a group's generations and member epochs may begin again, as when Kafka replaces an
+  /// empty group. Equal numbers then prove nothing, unless both members go on using them.
+  bool generations_restart = false;
   Dependencies dependencies = Dependencies::none;
   /// If set, each partition must be linearizable.
   std::optional<LinearizabilityRules> linearizable{};

@@ -111,7 +111,9 @@ class Commits {
   void end_rebalance(std::uint32_t index, const LogOperation& operation,
                      const OperationDetails& details) {
     const auto raise = [&](Commit& newest) {
-      if (is_later_generation(details.generation, newest.offset))
+      if (newest.offset == no_offset ? details.generation > no_offset
+                                     : replaces_generation(history_, check_.promises, operation,
+                                                           history_.operations[newest.operation]))
         newest = {details.generation, index};
     };
     if (!check_.promises.has_member_epochs(history_.groups[details.group]))

@@ -83,4 +83,15 @@ inline bool is_later_generation(std::int64_t generation, std::int64_t other) {
   return wrapping_precedes(static_cast<std::int32_t>(other), static_cast<std::int32_t>(generation));
 }
 
+/// Returns whether the rebalance `next` supersedes `newest`, which has ended before it. A lower
+/// generation is a restart only if `next` began after that end. Otherwise its member was just slow.
+inline bool replaces_generation(const LogHistory& history, const LogPromises& promises,
+                                const LogOperation& next, const LogOperation& newest) {
+  const std::int64_t generation = history.details_of(next).generation;
+  const std::int64_t other = history.details_of(newest).generation;
+  return is_later_generation(generation, other) ||
+         (promises.generations_restart && generation >= 0 && generation != other &&
+          next.invoke_index > newest.completion_index);
+}
+
 }  // namespace faultline::checkers

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <span>
 #include <tuple>
 #include <vector>
 
@@ -31,6 +32,35 @@ bool is_ok_rebalance(const LogOperation& operation) {
   return operation.kind == OperationKind::rebalance && operation.outcome == Outcome::ok;
 }
 
+// The last successful commit of each process, by its group, generation and partition.
+using LastCommits =
+    std::map<std::tuple<std::uint32_t, std::int32_t, std::uint32_t, std::int32_t>, std::uint32_t>;
+
+LastCommits last_commits(const LogHistory& history) {
+  LastCommits last;
+  for (const LogOperation& commit : history.operations) {
+    if (commit.kind != OperationKind::commit || commit.outcome != Outcome::ok) continue;
+    const OperationDetails& details = history.details_of(commit);
+    for (const LogRecord& record : history.records_of(commit))
+      last[{details.group, details.generation, record.partition.value(), commit.process}] =
+          commit.invoke_index;
+  }
+  return last;
+}
+
+// Returns whether the group accepted `first` as the owner after `other` had become one, and before
+// the process of `first` was given that number again. Both then belong to one life of the group.
+bool is_confirmed(const LogHistory& history, const LastCommits& commits, const Claim& first,
+                  const Claim& other, std::span<const Claim> all) {
+  const auto is_renewal = [&](const Claim& claim) {
+    return claim.process == first.process && claim.operation > first.operation;
+  };
+  const auto last = commits.find({first.group, first.generation, first.partition, first.process});
+  return last != commits.end() &&
+         last->second > history.operations[other.operation].completion_index &&
+         std::ranges::none_of(all, is_renewal);
+}
+
 }  // namespace
 
 void find_split_ownership(const LogCheck& check) {
@@ -49,11 +79,15 @@ void find_split_ownership(const LogCheck& check) {
   std::sort(claims.begin(), claims.end(),
             [](const Claim& a, const Claim& b) { return a.key() < b.key(); });
 
+  const bool may_restart = check.promises.generations_restart;
+  const LastCommits commits = may_restart ? last_commits(history) : LastCommits();
   for (auto first = claims.begin(); first != claims.end();) {
     const auto end = std::find_if(
         first, claims.end(), [&](const Claim& claim) { return claim.what() != first->what(); });
-    const auto other = std::find_if(
-        first, end, [&](const Claim& claim) { return claim.process != first->process; });
+    const auto other = std::find_if(first, end, [&](const Claim& claim) {
+      return claim.process != first->process &&
+             (!may_restart || is_confirmed(history, commits, *first, claim, {first, end}));
+    });
     if (other != end) {
       check.found.add(anomaly::split_ownership, [&] {
         return Finding{.subject = history.subject(first->partition),
@@ -67,7 +101,7 @@ void find_split_ownership(const LogCheck& check) {
                        .also_about = {{"group", history.groups[first->group]}}};
       });
     }
-    first = end;
+    first = may_restart && other == end ? std::next(first) : end;
   }
 }
 
@@ -94,7 +128,7 @@ class GroupState {
       member.subscribed = index;
       change(wanted_, index, 1);
     } else {
-      begin_generation(check_.history.details_of(operation).generation);
+      begin_generation(operation);
       if (member.brought != no_row && member.brought > index) return;
       disown(member);
       member.brought = index;
@@ -112,9 +146,15 @@ class GroupState {
     bool owns = false;  // Whether the member's partitions are counted in owned_.
   };
 
-  void begin_generation(std::int32_t generation) {
-    if (has_member_epochs_ || !is_later_generation(generation, newest_)) return;
+  void begin_generation(const LogOperation& rebalance) {
+    const std::int32_t generation = check_.history.details_of(rebalance).generation;
+    if (has_member_epochs_ ||
+        (newest_rebalance_ == nullptr ? generation <= newest_
+                                      : !replaces_generation(check_.history, check_.promises,
+                                                             rebalance, *newest_rebalance_)))
+      return;
     newest_ = generation;
+    newest_rebalance_ = &rebalance;
     for (Member* owner : owners_) disown(*owner);
     owners_.clear();
   }
@@ -156,6 +196,7 @@ class GroupState {
   std::map<std::int32_t, Member> members_;  // The members, keyed by process.
   std::vector<Member*> owners_;  // The owners in the newest generation. Some of them may have left.
   std::int32_t newest_ = -1;
+  const LogOperation* newest_rebalance_ = nullptr;  // The first one with that generation.
   std::vector<std::int32_t> wanted_;  // The number of members that subscribe to each partition.
   std::vector<std::int32_t> owned_;   // The number of subscribers that were given each partition.
   std::set<std::uint32_t> unowned_;

@@ -99,8 +99,13 @@ void find_repeated(const LogCheck& check, std::vector<Numbered> all) {
   for (std::size_t i = 1; i < all.size(); ++i) {
     const bool first_repetition = all[i].number() == all[i - 1].number() &&
                                   (i == 1 || all[i - 2].number() != all[i].number());
-    if (first_repetition)
-      add(check, anomaly::sequence_repeated, "the same record twice", all[i - 1], all[i]);
+    if (!first_repetition) continue;
+    const std::vector<LogRecord>& records = check.history.records;
+    const bool is_copy = records[all[i].record].value == records[all[i - 1].record].value;
+    add(check, anomaly::sequence_repeated,
+        is_copy ? "the same record twice"
+                : "two different records have one number, as when a producer id is given out twice",
+        all[i - 1], all[i]);
   }
 }
 

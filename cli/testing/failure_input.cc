@@ -16,7 +16,7 @@ namespace {
 
 /// Returns whether the command line selects the same run that the report describes.
 bool keeps_run(const FailureArgument& argument, const reports::Summary& summary) {
-  return argument.settings.empty() && argument.bugs.empty() &&
+  return argument.settings.empty() && argument.bugs.empty() && argument.cluster.empty() &&
          (!argument.seed || argument.seed == summary.seed);
 }
 
@@ -62,6 +62,7 @@ Result<harness::Failure> failure_in_report(const FailureArgument& argument, cons
   if (summary->build == reports::assets::build) failure.explanation = summary->explanation;
   failure.build = summary->build;
   failure.hash = summary->hash;
+  failure.read_files = summary->read_files;
 
   const std::filesystem::path folder = std::filesystem::path(file).parent_path();
   std::error_code ignored;
@@ -116,6 +117,9 @@ Result<FailureAndSource> failure_and_source(const FailureArgument& argument) {
   }
 
   TRY(add_bugs(failure.scenario, argument.bugs));
+  if (!argument.cluster.empty())
+    TRY(fit_to_cluster(failure.scenario, TRY(load_scenario(argument.program, argument.cluster, {},
+                                                           argument.allows_commands))));
   failure.seed = argument.seed.value_or(failure.seed);
   failure.program = argument.program.name;
   failure.settings = argument.settings;
@@ -125,6 +129,7 @@ Result<FailureAndSource> failure_and_source(const FailureArgument& argument) {
   for (const std::string& setting : argument.settings)
     failure.command += " --set " + shell_quote(setting);
   for (const std::string& name : argument.bugs) failure.command += " --bug " + shell_quote(name);
+  if (!argument.cluster.empty()) failure.command += " --cluster " + shell_quote(argument.cluster);
   return FailureAndSource{std::move(failure),
                           is_report || argument.is_from_folder || is_part_of_report(file)};
 }

@@ -22,6 +22,7 @@ struct FailureArgument {
       seed{};  // Defaults to the report's seed, or to 1 for a scenario file.
   std::vector<std::string> settings{};  // KEY=VALUE
   std::vector<std::string> bugs{};      // These are added to the scenario's bugs.
+  std::string cluster{};                // The file whose servers replace those of the scenario.
   bool allows_commands = false;  // Whether the user has passed the option that consent.h describes.
   /// Whether the user gave the file's folder instead of the file. That folder may be a report whose
   /// report.html is missing.

@@ -81,7 +81,7 @@ Result<const harness::System*> hunted_system(const HuntOptions& options) {
 
 // Returns the built-in profiles that `focus` selects. If `focus` is empty, returns all profiles
 // whose programs are installed, and warns about the rest.
-Result<std::vector<harness::Scenario>> chosen_profiles(const harness::System& system,
+Result<std::vector<harness::Scenario>> chosen_profiles(std::span<harness::Scenario> built_in,
                                                        const std::vector<std::string>& focus) {
   constexpr std::string_view fix =
       "`./dev hunt --focus clients` installs the client libraries (docs/testing/hunting.md)";
@@ -89,10 +89,10 @@ Result<std::vector<harness::Scenario>> chosen_profiles(const harness::System& sy
   std::set<std::string> missing;
   std::size_t left_out = 0;
 
-  for (harness::Scenario& profile : harness::built_in_profiles(system)) {
+  for (harness::Scenario& profile : built_in) {
     const auto names_it = [&](const std::string& word) { return selects_profile(word, profile); };
     if (!focus.empty() && std::ranges::none_of(focus, names_it)) continue;
-    const std::string program = system.hunting().missing_program(profile);
+    const std::string program = profile.system->hunting().missing_program(profile);
     if (program.empty()) {
       chosen.push_back(std::move(profile));
       continue;
@@ -110,18 +110,42 @@ Result<std::vector<harness::Scenario>> chosen_profiles(const harness::System& sy
   return chosen;
 }
 
+// Returns the setting of --like if it changes the profile's broker.
+const std::string* other_like(std::span<const std::string> settings,
+                              const harness::Scenario& profile) {
+  for (const std::string& setting : settings) {
+    if (!setting.starts_with("like=")) continue;
+    const Result<harness::Scenario> changed = profile_with(profile, {&setting, 1});
+    if (changed && harness::write_scenario(*changed) != harness::write_scenario(profile))
+      return &setting;
+  }
+  return nullptr;
+}
+
 // A profile has the faults that its own broker survives. So --like selects the profiles that are
 // written for that broker, if there are any, and does not change the others.
 void keep_profiles_like(std::span<const std::string> settings,
                         std::vector<harness::Scenario>& profiles) {
-  for (const std::string& setting : settings) {
-    if (!setting.starts_with("like=")) continue;
-    const auto is_of_other = [&](const harness::Scenario& profile) {
-      const Result<harness::Scenario> changed = profile_with(profile, {&setting, 1});
-      return !changed || harness::write_scenario(*changed) != harness::write_scenario(profile);
-    };
-    if (!std::ranges::all_of(profiles, is_of_other)) std::erase_if(profiles, is_of_other);
+  const auto is_of_other = [&](const harness::Scenario& profile) {
+    return other_like(settings, profile) != nullptr || !profile_with(profile, settings);
+  };
+  const auto is_like = [](const std::string& setting) { return setting.starts_with("like="); };
+  if (std::ranges::any_of(settings, is_like) && !std::ranges::all_of(profiles, is_of_other))
+    std::erase_if(profiles, is_of_other);
+}
+
+// A hunt over all profiles leaves out those that the cluster cannot run.
+Result<> fit_profiles(const HuntOptions& options, std::vector<harness::Scenario>& profiles) {
+  const harness::Scenario cluster =
+      TRY(load_scenario(options.program, options.cluster, {}, options.allows_commands));
+  for (harness::Scenario& profile : std::exchange(profiles, {})) {
+    const Result<> fitted = fit_to_cluster(profile, cluster);
+    if (!fitted && (fitted.error() != Errc::unsupported || !options.focus.empty())) return fitted;
+    if (!fitted) fmt::print(stderr, "{}\n", fitted.error().detail);
+    if (fitted) profiles.push_back(std::move(profile));
   }
+  if (profiles.empty()) return Error(Errc::unsupported, "no profile can run on " + options.cluster);
+  return {};
 }
 
 Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
@@ -130,10 +154,15 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
   std::vector<std::string> files = options.focus;
   std::vector<harness::Scenario> profiles;
 
-  std::vector<harness::Scenario> built_in = TRY(chosen_profiles(system, options.focus));
+  std::vector<harness::Scenario> built_in = harness::built_in_profiles(system);
   if (options.focus.empty()) keep_profiles_like(settings, built_in);
-  for (const harness::Scenario& profile : built_in) {
+  for (const harness::Scenario& profile : TRY(chosen_profiles(built_in, options.focus))) {
     std::erase_if(files, [&](const std::string& word) { return selects_profile(word, profile); });
+    if (const std::string* const like = other_like(settings, profile))
+      fmt::print(stderr,
+                 "note: {} keeps its faults, which were not chosen for {}. If that broker does not "
+                 "promise to survive them, a finding is no bug\n",
+                 profile.name, *like);
     profiles.push_back(TRY(profile_with(profile, settings)));
   }
 
@@ -159,6 +188,7 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
                    : "");
   }
 
+  if (!options.cluster.empty()) TRY(fit_profiles(options, profiles));
   for (harness::Scenario& profile : profiles) {
     TRY(add_bugs(profile, options.bugs));
     profile.expect = {};  // A hunt treats every failure as a finding.
@@ -223,7 +253,9 @@ std::string probes_text(const harness::Tally& tally) {
 
 void print_hunt(const TestProgram& program, const harness::Tally& tally, const std::string& folder,
                 bool cut_short) {
-  if (tally.impact.any()) fmt::print("{}\n", tally.headline());
+  if (tally.impact.any())
+    fmt::print("{}{}\n", tally.headline(),
+               tally.causes.empty() ? "; the profiles allow that, so it is no finding" : "");
   fmt::print(
       "{} runs in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states{}\n",
       tally.runs, tally.seconds, tally.forked, tally.vacuous, tally.simulated_seconds,

@@ -31,6 +31,7 @@ struct HuntOptions {
   std::string out;     // If this is empty, the folder is `hunt`, or `hunt-I` for shard I.
   std::string corpus;  // If this is empty, the corpus is stored in `out`.
   bool no_reports = false;
+  std::string cluster;  // The file whose servers replace those of the scenarios.
   bool allows_commands = false;
   bool json = false;
   CiOptions ci;

@@ -21,7 +21,7 @@ namespace {
 // Adds the options that modify the scenario from the file. Only Kafka scenarios have the key
 // `like`.
 void add_changes(CLI::App& sub, const TestProgram& program, std::vector<std::string>& settings,
-                 std::vector<std::string>& bugs) {
+                 std::vector<std::string>& bugs, std::string& cluster) {
   const std::string heading = "Changes to the scenario";
   CLI::Option* set =
       add_set_option(sub, settings,
@@ -32,8 +32,14 @@ void add_changes(CLI::App& sub, const TestProgram& program, std::vector<std::str
     const auto set_profile = [set](const std::string& name) { set->add_result("like=" + name); };
     sub.add_option_function<std::string>("--like", set_profile,
                                          "The broker to simulate: kafka-4, kafka-3 or faultline")
+        ->check(CLI::IsMember({"kafka-4", "kafka-3", "kafka", "faultline"}).description(""))
         ->trigger_on_parse()
         ->type_name("NAME")
+        ->group(heading);
+    sub.add_option(
+           "--cluster", cluster,
+           "Test the broker of this file's [cluster.program] instead (docs/testing/brokers.md)")
+        ->type_name("FILE")
         ->group(heading);
   }
 
@@ -56,7 +62,7 @@ void add_failure(CLI::App& sub, FailureArgument& failure,
          "The seed to run; default: the scenario's '# seed N' line, or 1")
       ->type_name("N");
   add_consent(sub, failure.allows_commands);
-  add_changes(sub, failure.program, failure.settings, failure.bugs);
+  add_changes(sub, failure.program, failure.settings, failure.bugs, failure.cluster);
 }
 
 void add_run(CLI::App& app, RunOptions& options, Command& command) {
@@ -85,7 +91,7 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
       ->excludes("--shrink");
   set_heading(*sub, "Search",
               {"--seeds", "--seed", "--jobs", "--twice", "--shrink", "--no-shrink"});
-  add_changes(*sub, options.program, options.settings, options.bugs);
+  add_changes(*sub, options.program, options.settings, options.bugs, options.cluster);
 
   sub->add_flag("--verbose,-v", options.verbose,
                 "Print all metrics, findings and faults; default: what fits one screen");
@@ -254,7 +260,7 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
       ->capture_default_str();
 
   add_consent(*sub, options.allows_commands);
-  add_changes(*sub, options.program, options.settings, options.bugs);
+  add_changes(*sub, options.program, options.settings, options.bugs, options.cluster);
   sub->add_option("--seed", options.seed, "The hunt's seed; each seed gives a different hunt")
       ->transform([](const std::string& text) {
         return text == "random" ? std::to_string(random_seed()) : text;

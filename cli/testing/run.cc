@@ -30,6 +30,7 @@
 #include "harness/campaign/worker_pool.h"
 #include "harness/real/site.h"
 #include "harness/report/artifact.h"
+#include "harness/report/file_hashes.h"
 #include "harness/report/index.h"
 #include "harness/report/live.h"
 #include "harness/run/run.h"
@@ -82,6 +83,7 @@ std::string command_for(const RunOptions& options, const std::string& file,
   std::string command =
       shell_quote(options.program.name) + " run " + shell_quote(file) + " --seed " + seed;
   if (options.twice) command += " --twice";
+  if (!options.cluster.empty()) command += " --cluster " + shell_quote(options.cluster);
   if (options.real) command += " --real";
   if (options.skips_unsupported) command += " --skip-unsupported";
   for (const std::string& setting : options.settings) command += " --set " + shell_quote(setting);
@@ -203,6 +205,10 @@ std::vector<reports::Row> comparison_with_report(const harness::Failure& page,
   if (page.hash == fmt::format("0x{:016x}", report.hash))
     return {{"replay",
              fmt::format("this run matches the report, event for event (hash {})", page.hash)}};
+  if (const std::vector<std::string> changed = harness::changed_files(page.read_files);
+      !changed.empty())
+    return {{"replay", "this run does NOT match the report, and its programs read other files"},
+            reports::list_row("changed", changed)};
   if (page.build == reports::assets::build)
     return {{"replay",
              "this run does NOT match the report, although this build wrote it. A program, its "
@@ -396,6 +402,20 @@ void add_real_run(const RunOptions& options, const RunInput& input, const RunTot
   }
 }
 
+// Only a report has the logs of servers that are programs, so their run gets one in any case.
+reports::Row report_of_valid_run(const RunOptions& options, const RunInput& input) {
+  if (!topology_of(input.failure.scenario).has_server_programs)
+    return {"no report",
+            "nothing was found; `report` writes one for any run, and --history its history"};
+  harness::Failure failure = input.failure;
+  failure.seed = input.seeds.first;
+  const Result<harness::Failure> written = investigate_in_terminal(
+      failure,
+      {.out = artifact_folder(options, failure.scenario, failure.seed), .must_fail = false});
+  return written ? reports::Row{"report", written->written_to + "/report.html"}
+                 : reports::Row{"no report", written.error().detail};
+}
+
 // Builds the output for one scenario. Investigates the seed chosen for display, writes the
 // requested files, and adds the results to `json`.
 RunOutput output_of(const RunOptions& options, const RunInput& input, const RunTotals& totals,
@@ -419,9 +439,7 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   // artifact, or for shrinking.
   const bool asked = input.seeds.size() == 1 || !options.out.empty() || options.shrink;
   if (shown == nullptr && input.seeds.size() == 1 && !options.out.empty() && !totals.interrupted)
-    output.notes.push_back(
-        {"no report",
-         "nothing was found; `report` writes one for any run, and --history its history"});
+    output.notes.push_back(report_of_valid_run(options, input));
   if (shown == nullptr || !(asked || is_failure(campaign.exit_code()))) return output;
 
   const auto began = std::chrono::steady_clock::now();
@@ -628,6 +646,7 @@ std::vector<FailureArgument> files_to_run(const RunOptions& options) {
   FailureArgument common{.program = options.program,
                          .settings = options.settings,
                          .bugs = options.bugs,
+                         .cluster = options.cluster,
                          .allows_commands = options.allows_commands};
   if (options.seeds) common.seed = options.seeds->first;
 

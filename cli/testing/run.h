@@ -36,6 +36,7 @@ struct RunOptions {
   CiOptions ci;
   std::vector<std::string> settings;  // KEY=VALUE
   std::vector<std::string> bugs;      // Names of known bugs to add to the scenario's bugs.
+  std::string cluster;                // The file whose servers replace those of the scenarios.
   bool allows_commands = false;       // Allow the commands in reports to run (consent.h).
   bool lists_values = false;          // Only print the values that are worth a test, for each key.
   bool check_only = false;            // Only read the file and report whether it is valid.

@@ -1,6 +1,7 @@
 #include "cli/testing/scenario_input.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -135,6 +136,7 @@ Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::
         is_file ? std::filesystem::absolute(file, ignored).parent_path()
                 : std::filesystem::current_path(ignored);
     harness::resolve_paths(read.scenario, folder.lexically_normal().string());
+    read.scenario.system->hosting().record_environment(read.scenario, is_part_of_report(file));
     // Faultline itself has written the scenario of a report.
     for (const harness::Problem& note :
          is_part_of_report(file) ? std::vector<harness::Problem>() : read.notes)
@@ -146,6 +148,18 @@ Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::
   for (const harness::Problem& problem : read.problems)
     all += (all.empty() ? "" : "\n") + to_string(problem, file);
   return Error(Errc::invalid_argument, all);
+}
+
+Result<> fit_to_cluster(harness::Scenario& scenario, const harness::Scenario& cluster) {
+  const Result<std::vector<std::string>> left_out =
+      scenario.system->hosting().fit_to_cluster(scenario, cluster);
+  if (!left_out)
+    return Error(left_out.error().code, fmt::format("{} cannot run on {}: {}", scenario.name,
+                                                    cluster.name, left_out.error().detail));
+  if (!left_out->empty())
+    fmt::print(stderr, "{} runs on {} without {}\n", scenario.name, cluster.name,
+               fmt::join(*left_out, ", "));
+  return {};
 }
 
 bool prepare_runs(const harness::Scenario& scenario) {

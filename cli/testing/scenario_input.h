@@ -25,6 +25,11 @@ Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::
                                          const std::string& file,
                                          std::span<const std::string> settings);
 
+/// Gives `scenario` the servers of `cluster`, which is the file of `--cluster`, and says on stderr
+/// what they leave out. Errors: unsupported, if the scenario is about something that they lack;
+/// invalid_argument.
+Result<> fit_to_cluster(harness::Scenario& scenario, const harness::Scenario& cluster);
+
 /// Adds the named known bugs to the scenario's bugs. Errors: invalid_argument, with a suggestion
 /// for an unknown name.
 Result<> add_bugs(harness::Scenario& scenario, std::span<const std::string> names);

@@ -10,7 +10,7 @@ namespace {
 constexpr Range<Duration> span(Duration low, Duration high) { return {low, high}; }
 
 // The rows are in the order of FaultKind.
-constexpr std::array<FaultInfo, 62> table{{
+constexpr std::array<FaultInfo, 65> table{{
     {.kind = FaultKind::power_loss,
      .name = "power_loss",
      .what = "the machine loses power: what was not synced is kept, lost or torn, page by page",
@@ -204,6 +204,20 @@ constexpr std::array<FaultInfo, 62> table{{
      .name = "clock_freeze",
      .what = "the node's clocks stand still",
      .lasts = span(100ms, 5s)},
+    {.kind = FaultKind::truncate,
+     .name = "truncate",
+     .what = "the server is killed, and one of its files loses its last `count` bytes",
+     .restart_after = span(50ms, 1s),
+     .count = Range<std::int64_t>{1, 4096},
+     .takes_path = true},
+    {.kind = FaultKind::command,
+     .name = "command",
+     .what = "one of the program's `actions` runs on a machine beside the server"},
+    {.kind = FaultKind::offline_command,
+     .name = "offline_command",
+     .what = "the server gets SIGTERM, and one of its `actions` runs on its files before it starts "
+             "again",
+     .restart_after = span(50ms, 1s)},
     {.kind = FaultKind::start_empty,
      .name = "start_empty",
      .what = "an operator starts the server on an empty directory, whatever the old one held",
@@ -327,11 +341,11 @@ std::span<const Alias<FaultKind>> aliases_of(FaultKind) {
 
 bool needs_system(FaultKind kind) {
   return kind == FaultKind::stop || kind == FaultKind::rename_host || is_of_program(kind) ||
-         hits_directory(kind) || is_of_operator(kind);
+         hits_directory(kind) || is_of_operator(kind) || is_of_server_program(kind);
 }
 
 bool destroys_data(FaultKind kind) {
-  return kind == FaultKind::wipe || is_of_operator(kind) ||
+  return kind == FaultKind::wipe || kind == FaultKind::truncate || is_of_operator(kind) ||
          (kind >= FaultKind::bit_rot && kind <= FaultKind::lying_flush);
 }
 

@@ -61,6 +61,10 @@ enum class FaultKind : std::uint8_t {
   clock_step,
   clock_drift,
   clock_freeze,
+  // servers that are unmodified programs
+  truncate,
+  command,
+  offline_command,
   // an operator's actions, which are beyond the fault model
   start_empty,
   reformat,
@@ -118,14 +122,20 @@ std::span<const Alias<FaultKind>> aliases_of(FaultKind);
 bool needs_system(FaultKind kind);
 /// Returns whether the fault happens between an unmodified program and the servers.
 inline bool is_of_program(FaultKind kind) { return kind >= FaultKind::lost_response; }
+inline bool runs_action(FaultKind kind) {
+  return kind == FaultKind::command || kind == FaultKind::offline_command;
+}
+inline bool is_of_server_program(FaultKind kind) {
+  return kind == FaultKind::truncate || runs_action(kind);
+}
 inline bool changes_input(FaultKind kind) {
   return kind >= FaultKind::bad_record && kind <= FaultKind::add_partition;
 }
 inline bool gives_error(FaultKind kind) {
   return kind == FaultKind::error_response || kind == FaultKind::lasting_error;
 }
-/// Returns whether the fault is an operator's action. Such a fault takes the run beyond the fault
-/// model (Run::is_beyond_fault_model()).
+/// Returns whether the fault is an operator's action. Such a fault takes a run of our own servers
+/// beyond the fault model (Run::is_beyond_fault_model()).
 inline bool is_of_operator(FaultKind kind) {
   return kind >= FaultKind::start_empty && kind <= FaultKind::force_recovery;
 }

@@ -16,8 +16,8 @@ bool is_among(const NodeNames& names, const std::string& node) {
 
 bool hits_clients(FaultKind kind) {
   const bool of_disk = kind >= FaultKind::sync_error && kind <= FaultKind::lying_flush;
-  return !of_disk && !is_of_operator(kind) && kind != FaultKind::stop && kind != FaultKind::wipe &&
-         kind != FaultKind::rename_host;
+  return !of_disk && !is_of_operator(kind) && !is_of_server_program(kind) &&
+         kind != FaultKind::stop && kind != FaultKind::wipe && kind != FaultKind::rename_host;
 }
 
 template <class T>
@@ -175,6 +175,22 @@ std::optional<Miss> miss_of_path(const Topology& topology, const std::string& pa
                           unknown_word("path", path, known)};
 }
 
+std::optional<Miss> miss_of_action(const Topology& topology, const FaultParameters& fault) {
+  const auto command = topology.commands.find(fault.action);
+  if (command == topology.commands.end()) {
+    std::vector<std::string_view> known;
+    for (const auto& [name, nodes] : topology.commands) known.push_back(name);
+    return Miss{"action", known.empty() ? "no server has `actions`"
+                                        : unknown_word("action", fault.action, known)};
+  }
+  if (fault.node == actor || find_role(topology, fault.node) != nullptr) return std::nullopt;
+  for (const std::string& node : nodes_meant_by(topology, fault.node)) {
+    if (!is_among(command->second, node))
+      return Miss{"node", node + " has no action '" + fault.action + "': name another node"};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<Miss> miss_of(const System& system, const Topology& topology, FaultKind kind,
@@ -194,6 +210,7 @@ std::optional<Miss> miss_of(const System& system, const Topology& topology, Faul
   if (probe != nullptr && probe->on_client) targeted.node = "clients";
   if (std::optional<Miss> found = miss_of_node(topology, kind, targeted.node)) return found;
 
+  if (runs_action(kind)) return miss_of_action(topology, fault);
   if (kind == FaultKind::copy_directory) {
     const NodeSpan sources = nodes_meant_by(topology, fault.peer);
     if (!sources.empty() && is_among(topology.clients, sources.front()))

@@ -20,7 +20,7 @@ bool is_network(FaultKind kind) {
 bool is_unlisted(FaultKind kind) {
   return kind == FaultKind::slow_disk || kind == FaultKind::slow_network ||
          kind == FaultKind::stop || is_of_program(kind) || hits_directory(kind) ||
-         holds_message(kind) || is_of_operator(kind);
+         holds_message(kind) || is_of_operator(kind) || is_of_server_program(kind);
 }
 
 /// Returns whether the fault decides what becomes of the response to the request that it names.
@@ -288,6 +288,10 @@ std::vector<std::string> Nemesis::targets_of(const FaultSpec& fault) const {
 
 NodeNames Nemesis::nodes_called(const std::string& word) const {
   if (const NodeSet* set = find_set(topology_, word)) return set->nodes;
+  if (role_in(word).starts_with(actor_of)) {
+    const auto last = actors_.find(role_in(word));
+    return last == actors_.end() ? NodeNames() : NodeNames{last->second};
+  }
   return find_role(topology_, word) != nullptr ? deployment_.resolve(role_in(word))
                                                : NodeNames{word};
 }
@@ -336,6 +340,11 @@ bool Nemesis::inject_on(const FaultSpec& fault, const std::string& name, Active&
     case FaultKind::pause:
       if (running && !fault.release_when.empty()) deployment_.on_fault(fault, name);
       return running;
+    case FaultKind::truncate: return truncate_file(fault, name);
+    case FaultKind::command:
+    case FaultKind::offline_command:
+      if (std::ranges::count(topology_.commands.at(fault.action), name) == 0) return false;
+      [[fallthrough]];
     case FaultKind::directory_failure:
     case FaultKind::directory_loss: deployment_.on_fault(fault, name); return true;
     case FaultKind::disk_full: active.full_at[name] = world_.disk_used_bytes(node); return true;

@@ -35,6 +35,10 @@ class Nemesis {
   /// Reports that `node` has reached a probe. Faults that wait for the probe are injected after the
   /// node's turn.
   void reached(const Probe& probe, const std::string& node, std::int32_t subject_id);
+  /// Gives `node` the role "actor of PROBE".
+  void note_actor(std::string_view probe, const std::string& node) {
+    actors_[std::string(actor_of).append(probe)] = node;
+  }
   /// Ends every fault, also those that wait for a probe, and starts every node that is down.
   void end_faults();
   /// Like end_faults(), and lets no further fault begin.
@@ -110,6 +114,7 @@ class Nemesis {
   bool begin_operator_fault(const FaultSpec& fault, const std::string& name, Active& active);
   void replace_directory(const FaultSpec& fault, const std::string& name,
                          const sim::DiskImage& image);
+  bool truncate_file(const FaultSpec& fault, const std::string& name);
   void stop_for_operator(const FaultSpec& fault, const std::string& name);
 
   void end_process(const FaultSpec& fault, const std::string& name);
@@ -149,6 +154,7 @@ class Nemesis {
   std::vector<std::size_t> in_force_;
   std::vector<std::size_t> waiting_;  // Indices of the faults that wait for a probe.
   std::map<std::string, Applied> applied_;
+  std::map<std::string, std::string, std::less<>> actors_;  // The nodes, by their roles.
   std::map<FaultKind, std::uint64_t> begun_;
   std::vector<Interval> unlisted_;
   Time operator_erred_at_ = no_deadline;

@@ -44,6 +44,14 @@ Topology topology_of(const Scenario& scenario) {
   for (const FaultSpec& fault : scenario.faults) add_lists(topology, fault);
   for (const auto& [name, family] : scenario.chaos.families) add_lists(topology, family);
   if (topology.usual_victims.empty()) topology.usual_victims = topology.servers;
+  if (!topology.probes.empty()) {
+    const auto why_vacant = [known = topology.probes](std::string_view name) {
+      return std::ranges::count(known, name) > 0
+                 ? std::string()
+                 : unknown_word("probe", name, {known.begin(), known.end()});
+    };
+    topology.roles.push_back({.word = std::string(actor_of), .why_vacant = why_vacant});
+  }
   for (NodeRole& role : topology.roles) {
     if (role.holders.empty()) role.holders = topology.servers;
   }

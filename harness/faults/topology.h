@@ -11,6 +11,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -66,13 +67,23 @@ struct Topology {
   NodeNames observers{};
   /// The names of the scenario's actions, which a fault's `when` can wait for (Run::announce()).
   NodeNames actions{};
-  bool has_turns = false;  // The deployment calls Run::begin_turn().
+  /// The probes that the scenario defines for its programs, besides those of the Catalog.
+  std::vector<std::string> probes{};
+  std::map<std::string, NodeNames> commands{};  // The nodes that have each action of a `command`.
+  /// Whether the servers are unmodified programs. Their fault model is unknown, so their clients
+  /// are checked after the faults of an operator too.
+  bool has_server_programs = false;
+  std::vector<NodeNames> nodes_of_programs{};  // The nodes of each of those programs.
+  bool has_turns = false;                      // The deployment calls Run::begin_turn().
 };
 
 /// Targets for a fault that waits for a probe. `actor` is the node that reached the probe, and
 /// `subject` is the other server that the probe is about.
 inline constexpr std::string_view actor = "actor";
 inline constexpr std::string_view subject = "subject";
+
+/// The role of the node that has reached one of Topology::probes last.
+inline constexpr std::string_view actor_of = "actor of ";
 
 /// The target word for a random subset of the servers, which the seed picks.
 inline constexpr std::string_view some_servers = "some servers";

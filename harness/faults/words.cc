@@ -58,6 +58,11 @@ std::string verb_of(const FaultSpec& fault) {
     case FaultKind::clock_drift:
       return fmt::format("had a clock that was off by {} ppm", fault.ppm->low);
     case FaultKind::clock_freeze: return "had a frozen clock";
+    case FaultKind::truncate:
+      return "was killed, and lost up to " + counted(fault.count->low, "byte") +
+             " at the end of a file";
+    case FaultKind::command: return "had the action '" + fault.action + "' run beside it";
+    case FaultKind::offline_command: return "was stopped for the action '" + fault.action + "'";
     case FaultKind::start_empty: return "was started on an empty directory";
     case FaultKind::reformat: return "was emptied and formatted again";
     case FaultKind::restore_backup: return "was backed up, and later restored from that backup";

@@ -13,7 +13,7 @@ RunOptions Coverage::listeners() {
       states_.try_emplace(state, run.world.now() - run.began());
   };
   options.on_probe = [this](Duration at, const Probe& probe, const std::string& node) {
-    probes_.insert(probe.name);
+    if (!probes_.contains(probe.name)) probes_.emplace(probe.name);
     const State before = std::exchange(last_probes_[node], hash_text(probe.name));
     states_.try_emplace(hash_text(probe.name, before), at);
   };

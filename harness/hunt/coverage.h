@@ -26,11 +26,11 @@ class Coverage {
   RunOptions listeners();
 
   const States& states() const { return states_; }
-  const std::set<std::string_view>& probes() const { return probes_; }
+  const std::set<std::string, std::less<>>& probes() const { return probes_; }
 
  private:
   States states_;
-  std::set<std::string_view> probes_;
+  std::set<std::string, std::less<>> probes_;
   std::map<std::string, State> last_probes_;  // The last probe that each node reached.
 };
 

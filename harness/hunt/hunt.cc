@@ -59,6 +59,7 @@ class Hunt {
         tally_.add_condition(row.label, row.text);
       for (const checkers::Rule& rule : profile.system->catalog().rules)
         tally_.own_rules.emplace(rule.anomaly);
+      for (const std::string& probe : topology_of(profile).probes) tally_.probes[probe];
       for (const Probe* probe : profile.system->catalog().probes) {
         if (profile.system->targeting().can_reach(*probe, profile))
           tally_.probes[std::string(probe->name)];

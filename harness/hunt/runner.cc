@@ -74,6 +74,9 @@ std::string result_of(const harness::RunResult& result, const Coverage& coverage
   for (const Probe* probe : result.sampled.system->catalog().probes) {
     if (coverage.probes().contains(probe->name)) outcome.probes.emplace_back(probe->name);
   }
+  for (const std::string& probe : topology_of(result.sampled).probes) {
+    if (coverage.probes().contains(probe)) outcome.probes.push_back(probe);
+  }
 
   outcome.events = result.events;
   outcome.simulated_ns = result.simulated.count();

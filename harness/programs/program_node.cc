@@ -1,5 +1,6 @@
 #include "harness/programs/program_node.h"
 
+#include <arpa/inet.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <re2/re2.h>
@@ -9,11 +10,14 @@
 
 #include "harness/programs/template.h"
 #include "runtime/sync.h"
+#include "sim/process/network/socket_address.h"
 
 namespace faultline::harness {
 namespace {
 
 constexpr Duration port_check_interval = 100ms;
+
+constexpr std::ptrdiff_t frames_kept = 2;  // Of each stack in the last lines of a server.
 
 constexpr const char* init_file = "faultline-init.sh";
 
@@ -30,6 +34,12 @@ bool is_fatal(std::string_view line) {
   return RE2::PartialMatch(re2::StringPiece(line.data(), line.size()), level);
 }
 
+// Java, Node.js and .NET print the frames of a stack in this way.
+bool is_frame(const std::string& line) {
+  static const RE2 frame(R"(^\s+(at \S|\.\.\. \d+ ))");
+  return RE2::PartialMatch(line, frame);
+}
+
 std::string damage_text(std::vector<std::string> damage) {
   constexpr std::size_t named_max = 5;
   if (const std::size_t count = damage.size(); count > named_max + 1) {
@@ -39,18 +49,36 @@ std::string damage_text(std::vector<std::string> damage) {
   return fmt::format("After the last fault of its disk, {}", fmt::join(damage, ", "));
 }
 
-// A server may rightly stop when its disk returns an error, damaged data or nothing at all.
-bool has_disk_failed(const sim::World& world, sim::NodeId node) {
+// A failed sync is among them, because Linux then drops the pages that it could not write.
+bool damages_files(sim::FaultKind kind) {
   using enum sim::FaultKind;
-  constexpr std::array kinds{read_error,   write_error, sync_error, metadata_error,
-                             no_space,     lying_sync,  lost_write, misdirected_write,
-                             latent_error, bit_rot,     wipe};
+  constexpr std::array kinds{sync_error,   lying_sync, lost_write, misdirected_write,
+                             latent_error, bit_rot,    wipe};
+  return std::ranges::count(kinds, kind) > 0;
+}
+
+bool is_of_disk(sim::FaultKind kind) {
+  using enum sim::FaultKind;
+  constexpr std::array errors{read_error, write_error, metadata_error, no_space};
+  return damages_files(kind) || std::ranges::count(errors, kind) > 0;
+}
+
+bool has_had_fault(const sim::World& world, sim::NodeId node, Time since,
+                   bool (*is_meant)(sim::FaultKind)) {
   return std::ranges::any_of(world.faults().events(), [&](const sim::FaultEvent& fault) {
-    return fault.node == node && std::ranges::count(kinds, fault.kind) > 0;
+    return fault.node == node && std::max(fault.start, fault.end) >= since && is_meant(fault.kind);
   });
 }
 
 }  // namespace
+
+std::string address_text(std::size_t host) {
+  return ::inet_ntoa(sim::process::address_of_host(host));
+}
+
+std::string action_outcome(const std::string& action, const sim::process::Exit& exit) {
+  return fmt::format("had the action '{}', which {}", action, how_it_ended(exit));
+}
 
 sim::process::MachineOptions machine_options(const ProgramSpec& program, const std::string& name,
                                              const NodeNames& hosts, const TemplateNames& names) {
@@ -85,7 +113,10 @@ ProgramNode::ProgramNode(Run& run, const ProgramSpec& program, sim::process::Mac
   if (hooks_.is_spare) state_ = State::finished;
   const sim::NodeOptions machine{.disk = run.world.options().disk,
                                  .start = is_server_ && hooks_.disk == nullptr};
-  id_ = run.world.add_node(name_, {name_}, [this](Env& env) { keep_running(env); }, machine);
+  std::vector<std::string> hosts{name_};
+  if (is_server_ && run.topology.has_server_programs)
+    hosts.push_back(address_text(options_.own_host));
+  id_ = run.world.add_node(name_, hosts, [this](Env& env) { keep_running(env); }, machine);
   if (hooks_.disk != nullptr) {
     run.world.restore(id_, *hooks_.disk);
     run.world.restart(id_, Duration{});
@@ -93,6 +124,10 @@ ProgramNode::ProgramNode(Run& run, const ProgramSpec& program, sim::process::Mac
   run.world.disk(id_).has_journal = program.file_system != FileSystem::posix;
   if (program.file_system == FileSystem::ext4_sync) run.world.disk(id_).write_back_after = {};
 
+  if (!options_.command.inherits_environment && program.environment.contains("PATH")) {
+    make_machine();
+    return;
+  }
   const Result<std::string> path = path_with(program.package);
   if (!path) {
     error_ = path.error();
@@ -170,6 +205,16 @@ Result<sim::process::Exit> ProgramNode::run_process(Env& env) {
   const sim::process::OnLine print = [&](sim::process::Output output, std::string_view line) {
     on_line(env, output, line);
   };
+  // A script that a fault interrupts runs again, as its operator would see to.
+  for (; !scripts_.empty(); scripts_.pop_front()) {
+    const auto [action, script] = scripts_.front();
+    const sim::process::Exit exit = TRY(machine_->exec(env, {{"sh", "-ec", script}}, print));
+    if (start_->terminated) return exit;
+    run_.events.add("program.action", action_outcome(action, exit));
+    if (!exit.succeeded())
+      run_.result.omissions.push_back(
+          {"the action " + action + " failed", name_ + " " + action_outcome(action, exit)});
+  }
   if (!program_.init.empty() && run_.world.disk_used_bytes(id_) == 0) {
     const std::string script = fmt::format("{}/{}", sim::process::files_directory, init_file);
     const sim::process::Exit exit = TRY(machine_->exec(env, {{"sh", "-e", script}}, print));
@@ -207,8 +252,7 @@ void ProgramNode::on_exit(const sim::process::Exit& exit) {
 
   last_end_ = how_it_ended(*start_);
   if (is_server_ && start_->has_crashed() && !start_->last_lines.empty())
-    last_end_ +=
-        fmt::format(" after \"{}\"", fatal_line_.empty() ? start_->last_lines.back() : fatal_line_);
+    last_end_ += fmt::format(" after \"{}\"", last_words());
   const bool is_routine = has_finished() && hooks_.subjects.empty();
   run_.events.add("program.ended", last_end_, hooks_.subjects,
                   is_routine ? Weight::detail : Weight::notable);
@@ -220,9 +264,8 @@ void ProgramNode::on_exit(const sim::process::Exit& exit) {
 
   // Report only the first unexplained exit. A server that never became ready is reported by
   // ServerPrograms instead.
-  if (!hooks_.is_under_test || !was_ever_ready_ || failures_ > 1 ||
-      has_disk_failed(run_.world, id_))
-    return;
+  if (!hooks_.is_under_test || !was_ever_ready_ || failures_ > 1) return;
+  if (is_damaged_ || has_had_fault(run_.world, id_, Time{}, is_of_disk)) return;
   run_.report(
       {.anomaly = std::string(checkers::anomaly::server_exited),
        .sentence = (run_.faults_begun() == 0 ? "without any fault, " : "") + failure_reason()});
@@ -238,7 +281,36 @@ void ProgramNode::on_line(Env& env, sim::process::Output output, std::string_vie
   const bool is_notable = hooks_.is_under_test && hooks_.subjects.empty() &&
                           run_.events.has_listener() && is_warning(line);
   log_.add(run_, line, *start_, hooks_.subjects, is_notable ? Weight::routine : Weight::detail);
-  if (is_server_ && is_fatal(line)) fatal_line_ = start_->last_lines.back();
+  if (!is_server_) return;
+  if (is_fatal(line)) fatal_line_ = start_->last_lines.back();
+
+  // A deep stack would push its own exception out of the last lines.
+  std::deque<std::string>& last = start_->last_lines;
+  if (std::ssize(last) > frames_kept &&
+      std::all_of(last.end() - frames_kept - 1, last.end(), is_frame))
+    last.pop_back();
+}
+
+// The line above a stack of frames is its exception, and the last one is the root cause.
+std::string ProgramNode::last_words() const {
+  const std::deque<std::string>& lines = start_->last_lines;
+  const auto stack = std::find_if(lines.rbegin(), lines.rend(), is_frame);
+  const auto exception = std::find_if_not(stack, lines.rend(), is_frame);
+  if (exception == lines.rend()) return fatal_line_.empty() ? lines.back() : fatal_line_;
+  return fatal_line_.empty() || fatal_line_ == *exception ? *exception
+                                                          : fatal_line_ + ": " + *exception;
+}
+
+bool ProgramNode::is_damaged() const {
+  return is_damaged_ || has_had_fault(run_.world, id_, Time{}, damages_files);
+}
+
+bool ProgramNode::has_met_disk_fault() const {
+  return start_ != nullptr && has_had_fault(run_.world, id_, start_->began, is_of_disk);
+}
+
+void ProgramNode::run_before_start(std::string name, std::string script) {
+  scripts_.emplace_back(std::move(name), std::move(script));
 }
 
 std::string ProgramNode::failure_reason() const {

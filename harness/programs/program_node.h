@@ -22,6 +22,13 @@ namespace faultline::harness {
 sim::process::MachineOptions machine_options(const ProgramSpec& program, const std::string& name,
                                              const NodeNames& hosts, const TemplateNames& names);
 
+/// Returns the IP address of a server, by its index in the topology. Programs know each other by
+/// these addresses, and may give them to our own clients.
+std::string address_text(std::size_t host);
+
+/// Returns the event's text for an action of a program that has ended.
+std::string action_outcome(const std::string& action, const sim::process::Exit& exit);
+
 class ProgramNode;
 
 /// Hooks with which the owner of a node can change its behaviour.
@@ -76,6 +83,15 @@ class ProgramNode {
   /// Returns whether a fault has ended the process and the restart is not due yet.
   bool is_kept_down() const { return !has_finished() && !run_.world.is_running(id_); }
 
+  /// Returns whether the node's files were damaged, or changed behind the server's back. A server
+  /// may then rightly refuse to start.
+  bool is_damaged() const;
+  /// Returns whether the running process may have seen damage, or an error of its disk.
+  bool has_met_disk_fault() const;
+  /// Notes a change of the files that the simulated disk does not know as a fault.
+  void mark_damaged() { is_damaged_ = true; }
+  bool has_script_waiting() const { return !scripts_.empty(); }
+
   /// Returns the reason why the program cannot be run or simulated at all. Such a program is not
   /// restarted.
   const std::optional<Error>& error() const { return error_; }
@@ -88,6 +104,8 @@ class ProgramNode {
   void start_spare();
   /// Sends SIGTERM. Once the program has ended, it is restarted after `restart_after`.
   void stop(Duration restart_after);
+  /// Runs a shell script on the node's files before its next start. `name` is for events.
+  void run_before_start(std::string name, std::string script);
   /// Sends SIGTERM, and does not start the program again.
   void finish();
   /// Kills the program permanently, at the end of the run. Its last `ProgramStart` is not marked as
@@ -105,6 +123,7 @@ class ProgramNode {
   void keep_running(Env& env);
   Result<sim::process::Exit> run_once(Env& env);
   Result<sim::process::Exit> run_process(Env& env);
+  std::string last_words() const;
   void await_readiness(Env& env);
   void on_exit(const sim::process::Exit& exit);
   void on_line(Env& env, sim::process::Output output, std::string_view printed);
@@ -130,7 +149,9 @@ class ProgramNode {
   ProgramLog log_;
   std::string last_end_;    // For example "exited with status 1".
   std::string fatal_line_;  // The last fatal line that the current process printed.
+  std::deque<std::pair<std::string, std::string>> scripts_;  // See run_before_start().
   Duration restart_after_stop_{};
+  bool is_damaged_ = false;
   bool awaits_line_ = false;
   bool was_ever_ready_ = false;
   bool is_last_start_ = false;

@@ -2,6 +2,7 @@
 
 #include <re2/re2.h>
 
+#include <algorithm>
 #include <array>
 
 #include "base/shell_quote.h"
@@ -9,6 +10,20 @@
 #include "sim/process/command.h"
 
 namespace faultline::harness {
+namespace {
+
+void check_probe(const ProbeSpec& probe, const std::string& path, Problems& problems) {
+  const std::array patterns{&probe.line, &probe.request, &probe.creates, &probe.renames,
+                            &probe.writes};
+  if (std::ranges::count(patterns, false, &std::string::empty) != 1)
+    return problems.add(path, "expected one of line, request, creates, renames and writes");
+  for (const std::string* text : patterns) {
+    if (const RE2 pattern(*text, RE2::Quiet); !pattern.ok())
+      problems.add(path, "not a regular expression: " + pattern.error());
+  }
+}
+
+}  // namespace
 
 EnumNames<FileSystem> names_of(FileSystem) {
   static constexpr auto names = std::to_array<std::pair<FileSystem, std::string_view>>(
@@ -30,6 +45,27 @@ void describe(Fields& fields, Package& package) {
   fields.add("directories", package.directories, fixed);
   fields.add("is_in_debian", package.is_in_debian, fixed);
   fields.add("version", package.version, fixed);
+}
+
+void describe(Fields& fields, ProbeSpec& probe) {
+  fields.add("line", probe.line, fixed);
+  fields.add("request", probe.request, fixed);
+  fields.add("creates", probe.creates, fixed);
+  fields.add("renames", probe.renames, fixed);
+  fields.add("writes", probe.writes, fixed);
+}
+
+void read_value(const Source& source, Named<ProbeSpec>& probes) {
+  probes.clear();
+  if (source.node.kind != Node::Kind::table) return source.expected("a table");
+  for (const Node::Entry& entry : source.node.entries) {
+    const Source stated = source.below(entry.key, entry.value);
+    if (entry.value.kind == Node::Kind::table) {
+      fields_of(probes[entry.key]).read(stated);
+    } else {
+      read_value(stated, probes[entry.key].line);
+    }
+  }
 }
 
 Result<std::string> path_with(const Package& package) {
@@ -58,7 +94,11 @@ void describe(Fields& fields, ProgramSpec& program) {
   fields.add("file_system", program.file_system, fixed);
   fields.add("ready", program.ready, fixed);
   fields.add("environment", program.environment, fixed);
+  fields.add("inherit_environment", program.inherit_environment, fixed);
   fields.add("files", program.files, fixed);
+  fields.add("probes", program.probes, fixed);
+  fields.add("actions", program.actions, fixed);
+  fields.add("save_data", program.save_data, fixed);
 }
 
 ExternalProgram external_program(const ProgramSpec& program) {
@@ -70,6 +110,10 @@ ExternalProgram external_program(const ProgramSpec& program) {
   for (const auto& [name, content] : program.files)
     text += "\nwith the file " + shell_quote(name) + ":\n" + content.text;
   if (!program.init.empty()) text += "\nafter the script:\n" + program.init;
+  for (const auto& [name, script] : program.actions)
+    text += "\nwith the action " + shell_quote(name) + ":\n" + script.text;
+  for (const std::string& variable : program.inherit_environment)
+    text += "\nwith your variable " + shell_quote(variable);
   for (const auto& [name, value] : program.parameters)
     text += "\nwith {{" + name + "}} = " + shell_quote(value.text);
   for (const std::string& directory : program.package.directories)
@@ -102,6 +146,12 @@ void check_program(const ProgramSpec& program, bool is_server, const TemplateNam
                    "expected the name of a file, without a directory");
   }
 
+  for (const auto& [name, script] : program.actions)
+    check_template("actions." + quote_key(name), script.text);
+  for (const auto& [name, probe] : program.probes)
+    check_probe(probe, path + ".probes." + quote_key(name), problems);
+  if (!is_server) refuse_keys_of_servers(program, path, problems);
+
   if (is_server && program.ready.line.empty() && program.ready.port == 0)
     problems.add(
         path + ".ready",
@@ -110,6 +160,16 @@ void check_program(const ProgramSpec& program, bool is_server, const TemplateNam
     problems.add(path + ".ready", "only a server has this key");
   if (const RE2 pattern(program.ready.line, RE2::Quiet); !pattern.ok())
     problems.add(path + ".ready.line", "not a regular expression: " + pattern.error());
+}
+
+void refuse_keys_of_servers(const ProgramSpec& program, const std::string& path,
+                            Problems& problems) {
+  const auto refuse = [&](bool is_stated, const char* key) {
+    if (is_stated) problems.add(path + "." + key, "only a server under test has this key");
+  };
+  refuse(!program.probes.empty(), "probes");
+  refuse(!program.actions.empty(), "actions");
+  refuse(program.save_data, "save_data");
 }
 
 }  // namespace faultline::harness

@@ -40,8 +40,21 @@ struct Package {
   bool operator==(const Package&) const = default;
 };
 
-/// The command, `init`, the values of `environment` and the texts of `files` are templates
-/// (template.h).
+/// Something that a server can be seen to do. Exactly one member is set, to a regular expression.
+struct ProbeSpec {
+  std::string line;  // It prints a line that matches.
+  /// It is sent a request whose name matches, or whose bytes do if the system knows no names.
+  std::string request;
+  // It does this to a path below its data directory. For `renames` that is the old or the new path.
+  std::string creates;
+  std::string renames;
+  std::string writes;
+
+  bool operator==(const ProbeSpec&) const = default;
+};
+
+/// The command, `init`, `actions`, the values of `environment` and the texts of `files` are
+/// templates (template.h).
 struct ProgramSpec {
   std::vector<std::string> command;
   std::string init;  // This shell script runs before the command if the disk is empty.
@@ -51,7 +64,12 @@ struct ProgramSpec {
   /// The default is the real user, or `nobody` if a server refuses to run as root.
   std::string user;
   Named<ConfigText> environment;
+  std::vector<std::string> inherit_environment;  // See fixed_environment.h.
   Named<ConfigText> files;
+  Named<ProbeSpec> probes;
+  Named<ConfigText>
+      actions;             // The shell scripts that the faults `command` and `offline_command` run.
+  bool save_data = false;  // Whether a report has the data directories as the run left them.
   Readiness ready;
   FileSystem file_system = FileSystem::ext4;
 
@@ -60,6 +78,9 @@ struct ProgramSpec {
 
 void describe(Fields& fields, Readiness& ready);
 void describe(Fields& fields, Package& package);
+void describe(Fields& fields, ProbeSpec& probe);
+/// A text alone stands for `line`.
+void read_value(const Source& source, Named<ProbeSpec>& probes);
 void describe(Fields& fields, ProgramSpec& program);
 
 /// Returns: "PATH=..." for the programs of the package. Errors: not_found, with the fix.
@@ -80,5 +101,8 @@ struct TemplateNames {
 /// in the scenario.
 void check_program(const ProgramSpec& program, bool is_server, const TemplateNames& names,
                    const std::string& path, Problems& problems);
+/// Reports the keys that only a server under test has.
+void refuse_keys_of_servers(const ProgramSpec& program, const std::string& path,
+                            Problems& problems);
 
 }  // namespace faultline::harness

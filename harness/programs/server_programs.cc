@@ -11,6 +11,10 @@
 namespace faultline::harness {
 namespace {
 
+constexpr std::uint64_t failed_first_starts_max = 3;
+
+bool is_ready(const ServerProgram& server) { return server.node.is_ready(); }
+
 bool has_lost_power(const sim::World& world) {
   return world.faults().count_of(sim::FaultKind::crash) +
              world.faults().count_of(sim::FaultKind::wipe) >
@@ -20,63 +24,159 @@ bool has_lost_power(const sim::World& world) {
 }  // namespace
 
 void ServerPrograms::add(const ProgramSpec& program, const TemplateNames& names) {
-  for (const std::string& name : names.lists.at("peers"))
-    nodes_.emplace_back(run_, program,
-                        machine_options(program, name, hosts_of(run_.topology), names));
+  for (const std::string& name : names.lists.at("peers")) add_node(program, name, names);
 }
 
-bool ServerPrograms::await_ready() {
-  const bool is_first = !were_ready_;
-  const auto has_failed = [&](const ProgramNode& node) {
-    return node.error() || (is_first && node.failures() > 0);
+void ServerPrograms::add_node(const ProgramSpec& program, const std::string& name,
+                              const TemplateNames& names) {
+  servers_.emplace_back(run_, program, name, names);
+  const auto is_of_request = [](const auto& probe) { return !probe.second.request.empty(); };
+  if (std::ranges::none_of(program.probes, is_of_request)) return;
+  run_.world.tap().on_request = [this](const sim::Flow& flow, Bytes bytes) {
+    for (ServerProgram& server : servers_) {
+      if (server.node.id() == flow.to && flow.from != flow.to) server.probes.take_request(bytes);
+    }
   };
-  const auto is_decided = [&] {
-    return std::ranges::all_of(nodes_, &ProgramNode::is_ready) ||
-           std::ranges::any_of(nodes_, has_failed);
-  };
+}
 
+Duration ServerPrograms::start_time_max() const {
   Duration bound{};
-  for (const ProgramNode& node : nodes_) bound = std::max(bound, node.program().ready.within);
-  run_.wait_until(is_decided, after(run_.world.now(), bound));
+  for (const ServerProgram& server : servers_)
+    bound = std::max(bound, server.node.program().ready.within);
+  return bound;
+}
 
-  auto node = std::ranges::find_if(nodes_, has_failed);
-  const bool is_late = node == nodes_.end();
-  if (is_late) node = std::ranges::find_if_not(nodes_, &ProgramNode::is_ready);
-  if (node == nodes_.end()) return were_ready_ = true;
-  if (node->error() && !is_first) return false;  // check() reports this error.
+bool ServerPrograms::are_ready() const { return std::ranges::all_of(servers_, is_ready); }
 
-  std::string when = "without any fault, ";
-  if (!is_first) {
-    when = format_duration(bound) + " after all faults had ended, ";
-  } else if (is_late) {
-    when = format_duration(bound) + " after its start and without any fault, ";
-  }
-  run_.report({.anomaly = std::string(is_first ? checkers::anomaly::vacuous
-                                               : checkers::anomaly::no_progress),
-               .sentence = when + node->failure_reason(),
+std::uint64_t ServerPrograms::starts() const {
+  std::uint64_t starts = 0;
+  for (const ServerProgram& server : servers_) starts += server.node.starts();
+  return starts;
+}
+
+// A server may fail until another one is up, as a broker does without its store. So a failure is
+// final only if no other program is still starting.
+bool ServerPrograms::await_first_start() {
+  const auto has_failed = [&](const ServerProgram& server) {
+    const auto is_other = [&](const ServerProgram& one) {
+      return &one.node.program() != &server.node.program();
+    };
+    const std::uint64_t allowed =
+        std::ranges::any_of(servers_, is_other) ? failed_first_starts_max : 0;
+    return server.node.error() || (server.node.failures() > allowed && !is_ready(server));
+  };
+  run_.wait_until([&] { return are_ready() || std::ranges::any_of(servers_, has_failed); },
+                  after(run_.world.now(), start_time_max()));
+
+  auto server = std::ranges::find_if(servers_, has_failed);
+  const bool is_late = server == servers_.end();
+  if (is_late) server = std::ranges::find_if_not(servers_, is_ready);
+  if (server == servers_.end()) return were_ready_ = true;
+
+  const std::string when =
+      is_late ? format_duration(start_time_max()) + " after its start and " : "";
+  run_.report({.anomaly = std::string(checkers::anomaly::vacuous),
+               .sentence = when + "without any fault, " + server->node.failure_reason(),
                .variant = "server-not-ready"});
   return false;
 }
 
+// Each start of a JVM costs seconds. So a server is given up once it has failed twice while nothing
+// else changed, which is since the last other server became ready.
+void ServerPrograms::await_starts() {
+  std::vector<std::uint64_t> failures_before(servers_.size());
+  std::ptrdiff_t most_ready = -1;
+  const auto is_decided = [&] {
+    const std::ptrdiff_t ready = std::ranges::count_if(servers_, is_ready);
+    bool is_waiting = false;
+    for (std::size_t i = 0; i < servers_.size(); ++i) {
+      const ProgramNode& node = servers_[i].node;
+      if (ready > most_ready) failures_before[i] = node.failures();
+      is_waiting |= servers_[i].has_action_under_way() ||
+                    (!node.is_ready() && !node.error() && node.failures() < failures_before[i] + 2);
+    }
+    most_ready = std::max(most_ready, ready);
+    return !is_waiting;
+  };
+  run_.wait_until(is_decided, after(run_.world.now(), start_time_max()));
+}
+
+// An empty disk loses nothing only while a majority of that program's nodes has sound files.
+bool ServerPrograms::may_replace(const ServerProgram& server) const {
+  std::int64_t margin = 0;
+  for (const ServerProgram& one : servers_) {
+    if (&one.node.program() == &server.node.program()) margin += one.node.is_damaged() ? -1 : 1;
+  }
+  return server.node.is_damaged() && margin > 0;
+}
+
+bool ServerPrograms::await_ready() {
+  if (!were_ready_) return await_first_start();
+
+  // A server may stay up, but useless: NATS switches JetStream off once its disk has been full.
+  for (ServerProgram& server : servers_) {
+    if (!server.node.is_ready() || !server.node.has_met_disk_fault()) continue;
+    run_.events.add({"operator.restarts", server.name(),
+                     "is restarted by an operator, because its disk had failed"});
+    server.node.stop(Duration{});
+  }
+  const Time began = run_.world.now();
+  await_starts();
+  std::vector<const ServerProgram*> replaced;
+  for (ServerProgram& server : servers_) {
+    if (!is_ready(server) && !server.node.error() && may_replace(server))
+      replaced.push_back(&server);
+  }
+  for (ServerProgram& server : servers_) {
+    if (std::ranges::count(replaced, &server) > 0) server.replace();
+  }
+  if (!replaced.empty()) await_starts();
+
+  are_beyond_repair_ = !are_ready();
+  for (ServerProgram& server : servers_) {
+    if (is_ready(server)) continue;
+    // An empty disk is only our guess at a repair: etcd has to be told of a new member first.
+    const bool was_replaced = std::ranges::count(replaced, &server) > 0;
+    const bool is_excused = server.node.is_damaged() && !server.node.error() &&
+                            !(was_replaced && server.has_own_replacement());
+    are_beyond_repair_ &= is_excused;
+    if (is_excused) {
+      run_.result.exemptions.push_back(
+          {"the start of " + server.name() + ", and progress without it",
+           was_replaced ? "it starts neither on its damaged files nor on an empty disk; an action "
+                          "'replace' can say how to repair it"
+                        : "its files were damaged, and no operator could replace them"});
+    } else if (!server.node.error()) {  // check() reports an error.
+      run_.report({.anomaly = std::string(checkers::anomaly::no_progress),
+                   .sentence = format_duration(run_.world.now() - began) +
+                               " after all faults had ended, " + server.node.failure_reason(),
+                   .variant = "server-not-ready"});
+    }
+    server.node.remove();
+  }
+  return are_ready();
+}
+
 bool ServerPrograms::on_fault(const FaultSpec& fault, const std::string& node) {
-  const auto found = std::ranges::find(nodes_, node, &ProgramNode::name);
-  if (found != nodes_.end() && fault.kind == FaultKind::stop) found->stop(fault.restart_after->low);
-  return found != nodes_.end();
+  const auto found = std::ranges::find(servers_, node, &ServerProgram::name);
+  if (found != servers_.end()) found->on_fault(fault);
+  return found != servers_.end();
 }
 
 void ServerPrograms::check() {
-  std::uint64_t starts = 0;
   std::uint64_t failures = 0;
   sim::process::MachineNotes use;
-  for (const ProgramNode& node : nodes_) {
-    starts += node.starts();
-    failures += node.failures();
-    use.written_bytes += node.notes().written_bytes;
-    use.mapped_files += node.notes().mapped_files;
-    use.refused_calls.merge(node.notes().refused_calls);
+  for (ServerProgram& server : servers_) {
+    server.conclude();
+    sim::process::MachineNotes notes = server.node.notes();
+    failures += server.node.failures();
+    use.written_bytes += notes.written_bytes;
+    use.mapped_files += notes.mapped_files;
+    use.refused_calls.merge(notes.refused_calls);
+    run_.result.program.read_paths.merge(notes.read_paths);
   }
 
-  run_.result.metrics.push_back({"server_starts", "starts of servers", starts});
+  run_.result.metrics.push_back({"server_starts", "starts of servers", starts()});
   run_.result.metrics.push_back({"server_failures", "servers that ended by themselves", failures});
   if (use.mapped_files > 0)
     run_.result.metrics.push_back(
@@ -91,7 +191,8 @@ void ServerPrograms::check() {
     run_.report(
         {.anomaly = std::string(anomaly), .sentence = sentence, .variant = std::move(variant)});
   };
-  for (const ProgramNode& node : nodes_) {
+  for (const ServerProgram& server : servers_) {
+    const ProgramNode& node = server.node;
     if (!node.error()) continue;
     const bool hangs = *node.error() == Errc::timed_out;
     return report(hangs ? checkers::anomaly::no_progress : checkers::anomaly::vacuous,
@@ -108,18 +209,30 @@ void ServerPrograms::check() {
 
 std::vector<reports::Row> ServerPrograms::status() const {
   std::vector<reports::Row> rows;
-  for (const ProgramNode& node : nodes_) {
-    const char* readiness = "is ready";
+  for (const ServerProgram& server : servers_) {
+    const ProgramNode& node = server.node;
+    std::string readiness = "is ready";
     if (!node.is_ready()) readiness = run_.world.is_running(node.id()) ? "is not ready" : "is down";
+    if (!server.probes.last().empty())
+      readiness += fmt::format(", last at '{}'", server.probes.last());
     rows.push_back({node.name(), readiness});
   }
   return rows;
 }
 
-NodeNames hosts_of(const Topology& topology) {
-  NodeNames hosts = topology.servers;
-  hosts.insert(hosts.end(), topology.clients.begin(), topology.clients.end());
-  return hosts;
+void add_server_program(Topology& topology, const ProgramSpec& program, const NodeNames& nodes) {
+  using enum FaultKind;
+  topology.has_server_programs = true;
+  topology.nodes_of_programs.push_back(nodes);
+  topology.own_faults = {stop,       start_empty, reformat, restore_backup, copy_directory,
+                         found_anew, truncate,    command,  offline_command};
+  for (const auto& [name, probe] : program.probes) {
+    if (std::ranges::count(topology.probes, name) == 0) topology.probes.push_back(name);
+  }
+  for (const auto& [name, script] : program.actions) {
+    NodeNames& with_action = topology.commands[name];
+    with_action.insert(with_action.end(), nodes.begin(), nodes.end());
+  }
 }
 
 reports::Row behaviour_row(const ProgramSpec& program) {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/programs/program_node.h"
+#include "harness/programs/server_program.h"
 #include "harness/run/servers.h"
 
 namespace faultline::harness {
@@ -18,7 +18,18 @@ class ServerPrograms final : public Servers {
   /// Adds the nodes that `names` lists as "peers". They can resolve the names of all nodes in the
   /// topology.
   void add(const ProgramSpec& program, const TemplateNames& names);
+  void add_node(const ProgramSpec& program, const std::string& name, const TemplateNames& names);
+  /// Returns a copy that lives as long as the nodes.
+  ProgramSpec& keep(ProgramSpec program) { return kept_.emplace_back(std::move(program)); }
+  /// After the healing, it first does an operator's work: it restarts each server that has met a
+  /// fault of its disk, and replaces one that does not start on damaged files. A server that still
+  /// does not start stays down. That is a finding, unless its files are damaged.
   bool await_ready() override;
+  std::uint64_t starts() const override;
+  bool are_ready() const override;
+  /// Returns whether a server stays down for damage that no operator could repair, and no server
+  /// for another reason. Nobody can then demand progress.
+  bool are_beyond_repair() const { return are_beyond_repair_; }
   bool on_fault(const FaultSpec& fault, const std::string& node) override;
   /// It is a finding if a program cannot be simulated, has failed without a fault, or does not use
   /// its disk.
@@ -26,13 +37,20 @@ class ServerPrograms final : public Servers {
   std::vector<reports::Row> status() const override;
 
  private:
+  bool await_first_start();
+  void await_starts();
+  bool may_replace(const ServerProgram& server) const;
+  Duration start_time_max() const;
+
   Run& run_;
-  std::deque<ProgramNode> nodes_;
+  std::deque<ProgramSpec> kept_;
+  std::deque<ServerProgram> servers_;
+  bool are_beyond_repair_ = false;
   bool were_ready_ = false;
 };
 
-/// Returns the host names that every program of a run can resolve.
-NodeNames hosts_of(const Topology& topology);
+/// Adds the faults, the probes and the actions that `nodes` have because they run `program`.
+void add_server_program(Topology& topology, const ProgramSpec& program, const NodeNames& nodes);
 
 /// Returns the row of Reporting::conditions() for servers that run this program.
 reports::Row behaviour_row(const ProgramSpec& program);

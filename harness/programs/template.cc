@@ -22,10 +22,12 @@ TemplateTexts texts_of_node(const std::string& node) {
 /// Expands `text` once per node. The results are joined by newlines if `text` ends with "\n", and
 /// otherwise by commas.
 std::string for_each_node(std::string_view text, const NodeNames& nodes) {
-  const bool is_line = text.ends_with("\\n");
+  // In a TOML text with double quotes, \n has become a line break already.
+  const std::size_t line_end = text.ends_with("\\n") ? 2 : text.ends_with('\n') ? 1 : 0;
+  const bool is_line = line_end > 0;
   std::string all;
   for (const std::string& node : nodes) {
-    std::string one(text.substr(0, text.size() - (is_line ? 2 : 0)));
+    std::string one(text.substr(0, text.size() - line_end));
     for (const auto& [word, value] : texts_of_node(node)) {
       const std::string placeholder = "{" + word + "}";
       for (std::size_t at = one.find(placeholder); at != std::string::npos;

@@ -238,12 +238,8 @@ class RealServers final : public Servers {
       return is_first && !one.failure().empty();
     };
     const Duration bound = std::max(run_.scenario.liveness_bound, ready_timeout_min);
-    run_.wait_until(
-        [&] {
-          return std::ranges::all_of(servers_, &RealServer::is_ready) ||
-                 std::ranges::any_of(servers_, has_failed);
-        },
-        after(run_.world.now(), bound));
+    run_.wait_until([&] { return are_ready() || std::ranges::any_of(servers_, has_failed); },
+                    after(run_.world.now(), bound));
 
     if (const auto failed = std::ranges::find_if(servers_, has_failed); failed != servers_.end())
       return report(failed->name() + " did not start: " + failed->failure());
@@ -269,10 +265,15 @@ class RealServers final : public Servers {
 
   Duration clock_lag() const override { return proxy_.lag_max(); }
 
-  void check() override {
+  bool are_ready() const override { return std::ranges::all_of(servers_, &RealServer::is_ready); }
+  std::uint64_t starts() const override {
     std::uint64_t starts = 0;
     for (const RealServer& server : servers_) starts += server.starts();
-    run_.result.metrics.push_back({"server_starts", "starts of servers", starts});
+    return starts;
+  }
+
+  void check() override {
+    run_.result.metrics.push_back({"server_starts", "starts of servers", starts()});
     if (const auto lost_ms = static_cast<std::uint64_t>(proxy_.time_lost() / 1ms); lost_ms > 0)
       run_.result.metrics.push_back(
           {"stalled_ms", "ms in which the clients and the network got no processor", lost_ms});

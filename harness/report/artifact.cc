@@ -12,6 +12,7 @@
 #include "harness/campaign/masked_output.h"
 #include "harness/campaign/output_files.h"
 #include "harness/campaign/own_process.h"
+#include "harness/report/file_hashes.h"
 #include "harness/report/history_files.h"
 #include "harness/report/run_diagram.h"
 #include "harness/report/run_summary.h"
@@ -24,6 +25,7 @@ namespace {
 // The number of events that the timeline of a crash shows.
 constexpr std::size_t last_events = 60;
 constexpr const char* logs_folder = "logs";
+constexpr const char* data_folder = "data";
 constexpr const char* artifact_names[] = {
     "report.html",  "report.json", "report.txt",    "scenario.toml", "events.txt",
     "timeline.txt", "trace.txt",   "history.jsonl", "finding.dot",   "stderr.txt",
@@ -80,7 +82,8 @@ Result<> write_program_files(const std::filesystem::path& folder, const RunResul
 
 Result<> write_run(const std::filesystem::path& folder, const Failure& failure,
                    const RunRecord& record, const SampledRun& run) {
-  const reports::Summary summary = summary_of(failure, run.result);
+  reports::Summary summary = summary_of(failure, run.result);
+  summary.read_files = hash_files(run.result.program.read_paths);
   const std::vector<RunEvent> events = readable_events(record);
   const HistoryFiles files = history_files(run.result, events);
 
@@ -138,6 +141,9 @@ std::vector<std::filesystem::path> artifact_files(const std::filesystem::path& f
   std::error_code no_logs;
   for (const auto& log : std::filesystem::directory_iterator(folder / logs_folder, no_logs))
     files.push_back(logs_folder / log.path().filename());
+  for (const auto& file :
+       std::filesystem::recursive_directory_iterator(folder / data_folder, no_logs))
+    files.push_back(file.path().lexically_relative(folder));
   std::erase_if(files, [&](const auto& file) { return !is_own_output(folder / file); });
   return files;
 }

@@ -61,7 +61,8 @@ struct ProgramEvidence {
   // Only a run that keeps its trace has the following.
   std::vector<reports::OutputChange> changes;
   std::map<std::string, std::vector<PrintedLine>> logs;  // The key is the node.
-  std::map<std::string, std::string> files;              // For the report's folder, by name.
+  std::set<std::string> read_paths;  // What servers under test and their clients have opened.
+  std::map<std::string, std::string> files;  // For the report's folder, by name.
 };
 
 }  // namespace faultline::harness

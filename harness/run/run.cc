@@ -341,6 +341,13 @@ void Run::reached(const Probe& probe, std::int32_t subject_id) {
   if (options_.on_probe) options_.on_probe(world.now() - began_, probe, node);
 }
 
+void Run::reach(const Probe& probe, const std::string& node) {
+  nemesis_->note_actor(probe.name, node);
+  if (!is_watched_) return;
+  nemesis_->reached(probe, node, -1);
+  if (options_.on_probe) options_.on_probe(world.now() - began_, probe, node);
+}
+
 void Run::take(const Branch& branch) {
   world.reseed(static_cast<std::uint64_t>(branch.seed));
   if (branch.fault_free) nemesis_->cease();

@@ -114,6 +114,8 @@ class Run {
   void begin_turn(std::int64_t turn) { nemesis_->schedule(world.now(), turn); }
   /// Releases the faults whose `when` names this one of Topology::actions.
   void announce(const std::string& action) { nemesis_->reached({action, ""}, "", -1); }
+  /// Reports that `node` has reached one of Topology::probes.
+  void reach(const Probe& probe, const std::string& node);
   /// Like heal(), but the faults of a later turn may still begin.
   void end_faults() { nemesis_->end_faults(); }
   /// Ends all faults now, and starts each node that is down.

@@ -25,6 +25,9 @@ class Servers {
   /// Adds the counters to the result, and a finding if a server could not be tested.
   virtual void check() = 0;
   virtual std::vector<reports::Row> status() const = 0;
+  /// Returns whether all servers serve right now, and how often they have been started so far.
+  virtual bool are_ready() const = 0;
+  virtual std::uint64_t starts() const = 0;
   /// Returns how far the run's clock may be behind that of the servers by now.
   virtual Duration clock_lag() const { return {}; }
 };

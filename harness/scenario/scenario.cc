@@ -30,6 +30,7 @@ void describe_parameters(Fields& fields, FaultParameters& fault) {
   fields.add("release_when", fault.release_when);
   fields.add("error", fault.error);
   fields.add("topic", fault.topic);
+  fields.add("action", fault.action, fixed);
   fields.add("form", fault.form);
 }
 

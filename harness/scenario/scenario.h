@@ -90,6 +90,7 @@ struct FaultParameters {
   /// The topic that a `no_leader` fault or a change of the input affects. If empty, it is the topic
   /// that the program used last, or that of the next input.
   std::string topic;
+  std::string action;  // The one of the program's `actions` that a `command` runs.
   std::string form;  // How a `bad_record` is damaged, such as "tombstone". Empty means "malformed".
 
   bool operator==(const FaultParameters&) const;

@@ -158,6 +158,7 @@ class ScenarioChecker {
     check("form", !fault.form.empty(),
           kind == FaultKind::bad_record || kind == FaultKind::lasting_error ||
               kind == FaultKind::add_instance);
+    check("action", !fault.action.empty(), runs_action(kind));
     check("share", fault.share.has_value(), info.share.has_value());
 
     for (const std::string_view key : refused)
@@ -172,7 +173,8 @@ class ScenarioChecker {
       return problems_.add(path, "the requests of this system cannot be told apart: use 'clog'");
     if (!fault.request.empty() && std::ranges::count(known, fault.request) == 0)
       problems_.add(path + ".request", unknown_word("request", fault.request, known));
-    if (!fault.release_when.empty() && catalog_.find_probe(fault.release_when) == nullptr)
+    if (!fault.release_when.empty() && catalog_.find_probe(fault.release_when) == nullptr &&
+        std::ranges::count(topology_.probes, fault.release_when) == 0)
       problems_.add(path + ".release_when",
                     unknown_word("probe", fault.release_when, names_in(catalog_.probes)));
   }
@@ -185,14 +187,26 @@ class ScenarioChecker {
       return;
     }
 
+    if (std::ranges::count(topology_.probes, fault.when) > 0) {
+      if (fault.node == subject)
+        problems_.add(path + ".node", "'" + fault.when + "' has no subject");
+      return;
+    }
+
     const Probe* probe = catalog_.find_probe(fault.when);
     if (probe == nullptr) {
       std::vector<std::string_view> known = names_in(catalog_.probes);
       known.insert(known.begin(), topology_.actions.begin(), topology_.actions.end());
+      known.insert(known.begin(), topology_.probes.begin(), topology_.probes.end());
       return problems_.add(path + ".when", unknown_word("probe", fault.when, known));
     }
     if (!scenario_.system->targeting().can_reach(*probe, scenario_))
-      problems_.add(path + ".when", "no node of this scenario can reach this probe");
+      problems_.add(path + ".when",
+                    "no node of this scenario can reach this probe" +
+                        std::string(topology_.has_server_programs
+                                        ? ": it is in the code of Faultline's own server. A "
+                                          "program states its own `probes`"
+                                        : ""));
     if (fault.node == subject && !probe->has_subject)
       problems_.add(path + ".node", "'" + fault.when + "' has no subject");
     if (const NodeRole* role = find_role(topology_, fault.node); role != nullptr && role->awaited)

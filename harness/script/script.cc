@@ -57,11 +57,23 @@ Test Test::sample(std::span<const File> files, std::span<const std::string> name
     for (std::size_t number = 1; number <= count; ++number) all.emplace_back(&file, number);
   }
   const auto [file, wanted] = all.at(random.below(all.size()));
+  return of(*file, wanted);
+}
 
+std::vector<Test> Test::all(std::span<const File> files, std::span<const std::string> named) {
+  std::vector<Test> tests;
+  for (const File& file : files) {
+    const std::size_t count = std::ranges::count(named, file.name) > 0 ? count_tests(file.text) : 0;
+    for (std::size_t number = 1; number <= count; ++number) tests.push_back(of(file, number));
+  }
+  return tests;
+}
+
+Test Test::of(const File& file, std::size_t wanted) {
   Test test;
-  test.file_ = file->name;
+  test.file_ = file.name;
   std::size_t number = 0;
-  for (Line& line : lines_of(file->text)) {
+  for (Line& line : lines_of(file.text)) {
     const bool is_heading = line.text.starts_with(test_heading);
     number += is_heading ? 1 : 0;
     if (is_heading && number == wanted) test.name = line.text.substr(test_heading.size());

@@ -36,6 +36,9 @@ class Test {
   static Test sample(std::span<const File> files, std::span<const std::string> named,
                      RandomStream& random);
 
+  /// Returns the tests of the files listed in `named`, in order.
+  static std::vector<Test> all(std::span<const File> files, std::span<const std::string> named);
+
   /// Returns: nothing after the last step. Errors: malformed, with the position in the script.
   Result<std::optional<Step>> next();
   /// Returns whether `response` is what `step` expects. The pattern's captures become variables.
@@ -45,6 +48,8 @@ class Test {
   /// Returns the finding for a response that was not accepted.
   checkers::Finding refusal(const Step& step, std::string_view client,
                             std::string_view response) const;
+
+  std::string_view file() const { return file_; }
 
   std::string name;
   Variables variables;
@@ -57,6 +62,7 @@ class Test {
     std::string text;
   };
 
+  static Test of(const File& file, std::size_t wanted);
   static std::vector<Line> lines_of(std::string_view text);
   Result<std::string> expand(std::string_view text) const;
   Result<std::optional<Step>> read(const Line& line);

@@ -23,6 +23,7 @@
 #include "harness/shrink/shrink.h"
 #include "reports/explanation.h"
 #include "reports/fault_matrix.h"
+#include "reports/html/summary.h"
 
 namespace faultline::harness {
 
@@ -52,6 +53,7 @@ struct Failure {
   std::string folder{};  // The artifact's folder, or an empty string for a standalone page.
   std::string build{};
   std::string hash{};
+  reports::ReadFiles read_files{};
 
   /// Only the failure of a real run has this: its faults as they happened (shrink/real_failure.h).
   std::optional<Scenario> as_run{};

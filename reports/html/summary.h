@@ -24,6 +24,12 @@ namespace faultline::reports {
 /// Rows of a table: a name and its value.
 using Facts = std::vector<std::pair<std::string, std::string>>;
 
+/// The files that unmodified programs have read in a run.
+struct ReadFiles {
+  std::string directory{};  // The working directory of that run.
+  Facts hashes{};           // By absolute path.
+};
+
 struct Summary {
   std::string name{};     // The scenario's name, or the file name of a history.
   std::string verdict{};  // "valid", "safety violated", "crashed"
@@ -50,6 +56,7 @@ struct Summary {
   /// For a real run, the scenario with the times and the nodes at which its faults have hit.
   std::string scenario_as_run{};
   std::string hash{};
+  ReadFiles read_files{};
   std::vector<std::string> settings{};
   std::vector<std::string> mistakes{};  // The planted bugs.
   std::string origin{};                 // "Shrunk from 12 faults to 3."

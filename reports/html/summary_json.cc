@@ -78,6 +78,9 @@ void list_fields(const JsonFields& field, LifeStep& it) {
 void list_fields(const JsonFields& field, RecordLife& it) {
   field("subject", it.subject)("steps", it.steps);
 }
+void list_fields(const JsonFields& field, ReadFiles& it) {
+  field("directory", it.directory)("hashes", it.hashes);
+}
 void list_fields(const JsonFields& field, Summary& it) {
   field("name", it.name)("verdict", it.verdict)("anomaly", it.anomaly)("headline", it.headline)(
       "sentence", it.sentence);
@@ -89,6 +92,7 @@ void list_fields(const JsonFields& field, Summary& it) {
   field("explanation", it.explanation)("service", it.service)("covered", it.covered);
   field("details", it.details)("scenario", it.scenario)("real", it.is_real);
   if (field.reading || it.life) field("life", it.life);
+  if (field.reading || !it.read_files.hashes.empty()) field("read_files", it.read_files);
   if (it.is_real) field("scenario_as_run", it.scenario_as_run);
   if (field.reading || !it.matrix.rows.empty()) field("matrix", it.matrix);
 }

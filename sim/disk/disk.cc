@@ -192,8 +192,10 @@ Result<> SimDisk::remove(std::string_view path, Time deadline) {
 Result<> SimDisk::create_directory(std::string_view path, Time deadline) {
   if (refused()) return Error(Errc::cancelled);
   if (!is_valid(path)) return invalid(path);
-  return run({.kind = Kind::create_directory, .path = std::string(path)}, options_.metadata_time,
-             deadline);
+  TRY(run({.kind = Kind::create_directory, .path = std::string(path)}, options_.metadata_time,
+          deadline));
+  if (!host_.severed) step_listener_({DiskStep::Kind::made_directory, path});
+  return {};
 }
 
 Result<> SimDisk::remove_directory(std::string_view path, Time deadline) {

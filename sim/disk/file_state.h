@@ -32,10 +32,11 @@ struct FileState {
 /// A step of the protocol "write, sync, rename, sync the directory".
 struct DiskStep {
   enum class Kind : std::uint8_t {
-    write,     // A process asks to write to the file `path`.
-    rename,    // A process asks to give `path` the name `target`.
-    named,     // It learns that this has succeeded. Without a `path`, it has created `target`.
-    sync_dir,  // A process asks to sync the directory `path`.
+    write,   // A process asks to write to the file `path`.
+    rename,  // A process asks to give `path` the name `target`.
+    named,   // It learns that this has succeeded. Without a `path`, it has created `target`.
+    made_directory,  // A process learns that it has created the directory `path`.
+    sync_dir,        // A process asks to sync the directory `path`.
   };
 
   Kind kind = Kind::write;

@@ -25,6 +25,9 @@ struct Flow {
 /// The observer's callbacks. Each is optional, and must not change the world.
 struct Tap {
   std::function<void(const Flow& flow, Bytes bytes)> on_write{};
+  /// Like on_write, for what the side that has connected sends. It may schedule later work, so that
+  /// a request can be the moment for a fault.
+  std::function<void(const Flow& flow, Bytes bytes)> on_request{};
   /// Called when data reaches the receiving machine. `bytes` is the flow's total so far.
   std::function<void(const Flow& flow, std::uint64_t bytes)> on_arrival{};
   /// Called when the sender of `flow` closes or aborts its socket. Earlier writes may still arrive.

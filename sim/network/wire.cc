@@ -38,6 +38,8 @@ std::size_t Internet::write(Connection& connection, std::size_t side,
     if (part.empty()) continue;
     pipe.bytes.append(part);
     if (kernel_.tap.on_write) kernel_.tap.on_write(flow_of(connection, side), part);
+    if (side == 0 && kernel_.tap.on_request)
+      kernel_.tap.on_request(flow_of(connection, side), part);
     hash = hash_bytes(part, hash);
     left -= part.size();
   }

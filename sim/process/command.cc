@@ -42,6 +42,7 @@ void execute(const Command& command, int output, int errors, void (*last_step)()
   const rlimit no_core{0, 0};
   ::setrlimit(RLIMIT_CORE, &no_core);
 
+  if (!command.inherits_environment) ::clearenv();
   // The program writes to a terminal, so that its output is not buffered. The output should still
   // be plain text.
   ::setenv("TERM", "dumb", 1);
@@ -137,6 +138,17 @@ Result<> find_executable(const Command& command) {
       return {};
   }
   return cannot_start(command, errno);
+}
+
+std::string absolute_path(const std::string& path) {
+  std::error_code ignored;
+  return path.empty() ? std::filesystem::current_path(ignored)
+                      : std::filesystem::absolute(path, ignored);
+}
+
+bool is_directory(const std::string& path) {
+  std::error_code ignored;
+  return std::filesystem::is_directory(path, ignored);
 }
 
 std::optional<std::string> directory_with(const std::string& executable,

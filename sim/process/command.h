@@ -34,6 +34,10 @@ const char* inherited_value(const std::string& name);
 std::optional<std::string> value_in(const std::vector<std::string>& environment,
                                     const std::string& name);
 
+/// An empty path stands for the working directory.
+std::string absolute_path(const std::string& path);
+bool is_directory(const std::string& path);
+
 /// Returns the path of this program, also after a build has replaced the file.
 std::string own_executable();
 

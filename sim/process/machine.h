@@ -31,6 +31,7 @@ struct Command {
   std::vector<std::string> environment{};
   /// If this is empty, the command uses the working directory of this process.
   std::string directory{};
+  bool inherits_environment = true;  // Otherwise `environment` has all variables.
 };
 
 /// The paths that a program sees.
@@ -70,6 +71,7 @@ struct MachineOptions {
   /// If set, a thread that computes for `watchdog_timeout` does not end the program, but is
   /// preempted. See MachineNotes::was_preempted.
   bool may_be_preempted = false;
+  bool notes_reads = false;   // Whether MachineNotes::read_paths is kept.
   bool traces_calls = false;  // Each call that the supervisor serves becomes an event of the trace.
 };
 
@@ -107,7 +109,7 @@ struct MachineNotes {
   /// The calls that were served in the longest start, if that left a single process.
   std::uint64_t start_calls = 0;
   /// The files that any command has opened or tried to open only for reading, or has read from.
-  /// Only a machine with a `start_seed` has them.
+  /// Only a machine with a `start_seed` or with `notes_reads` has them.
   std::set<std::string> read_paths{};
 };
 

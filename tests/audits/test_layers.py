@@ -12,6 +12,17 @@ from support.program import ROOT, build_description, faultline
 # folder counts for it, together with what PURE adds.
 ABOVE = ["app", "checkers", "harness", "reports", "cli", "tests"]
 SERVICES = ["broker", "zookeeper"]
+BROKER_INSIDES = [
+    "broker/controller",
+    "broker/coordinator",
+    "broker/log",
+    "broker/node",
+    "broker/replica",
+    "broker/server",
+    "broker/share",
+    "quorum/node",
+    "quorum/store",
+]
 MUST_NOT_SEE = {
     "base": ["codec", "runtime", "sim", "quorum", *SERVICES, *ABOVE],
     "codec": ["runtime", "sim", "quorum", *SERVICES, *ABOVE],
@@ -56,6 +67,16 @@ MUST_NOT_SEE = {
     "harness/systems": ["runtime/asio", "cli", "tests"],
     "harness/systems/kafka": [
         "runtime/asio",
+        *BROKER_INSIDES,
+        "zookeeper",
+        "harness/systems/broker",
+        "harness/systems/broker_disks",
+        "harness/systems/zookeeper",
+        "cli",
+        "tests",
+    ],
+    "harness/systems/broker": [
+        "runtime/asio",
         "zookeeper",
         "harness/systems/zookeeper",
         "cli",
@@ -64,6 +85,7 @@ MUST_NOT_SEE = {
     "harness/systems/quorum": [
         "runtime/asio",
         *SERVICES,
+        "harness/systems/broker",
         "harness/systems/kafka",
         "harness/systems/zookeeper",
         "cli",
@@ -72,6 +94,7 @@ MUST_NOT_SEE = {
     "harness/systems/zookeeper": [
         "runtime/asio",
         "broker",
+        "harness/systems/broker",
         "harness/systems/kafka",
         "cli",
         "tests",

@@ -284,3 +284,45 @@ def test_the_headline_names_the_failure_beside_an_allowed_loss(folder):
     run(SCENARIOS / "../examples/properties/unique-offsets.toml")
     said = faultline("check", "h.jsonl", "--allow-commands", status=1).stdout
     assert said.splitlines()[0].endswith("; property-violated")
+
+
+def anomalies_of_log(folder, promises, events):
+    header = {"format": "faultline-history", "version": 1, "partitions": ["t-0"]}
+    lines = [header | {"guarantees": {"log": promises}}]
+    lines += [{"time": time} | event for time, event in enumerate(events)]
+    (folder / "h.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines))
+    return {one["anomaly"]: one["text"] for one in check()["findings"]}
+
+
+def joins(process, generation):
+    event = {"process": process, "f": "rebalance", "group": "g", "generation": generation}
+    return [event | {"type": "invoke"}, event | {"type": "ok", "value": [["t-0", None]]}]
+
+
+def commits(process, generation):
+    event = {"process": process, "f": "commit", "group": "g", "generation": generation}
+    return [event | {"type": "invoke", "value": [["t-0", 0]]}, event | {"type": "ok"}]
+
+
+@pytest.mark.parametrize(
+    "events, anomaly, stays",
+    [
+        (joins(0, 5) + joins(1, 1) + commits(1, 1), "zombie-commit", False),
+        (joins(0, 1) + commits(0, 1) + joins(1, 1) + commits(1, 1), "split-ownership", False),
+        (joins(0, 1) + joins(1, 2) + commits(0, 1), "zombie-commit", True),
+        (joins(0, 1) + joins(1, 1) + commits(0, 1), "split-ownership", True),
+        # A member that learns late of an old generation does not restart the group.
+        (joins(0, 5)[:1] + joins(1, 6) + joins(0, 5)[1:] + commits(0, 5), "zombie-commit", True),
+    ],
+)
+def test_generations_that_restart_excuse_only_a_new_life_of_a_group(events, anomaly, stays, folder):
+    assert anomaly in anomalies_of_log(folder, {}, events)
+    assert (anomaly in anomalies_of_log(folder, {"generations_restart": True}, events)) == stays
+
+
+def test_two_records_with_one_sequence_number_are_not_called_the_same_record(folder):
+    numbered = {"producer": 1, "epoch": 0, "sequence": 0}
+    records = [["t-0", 0, 17, numbered], ["t-0", 1, 99, numbered]]
+    poll = {"process": 0, "f": "poll"}
+    events = [poll | {"type": "invoke"}, poll | {"type": "ok", "value": records}]
+    assert "two different records" in anomalies_of_log(folder, {}, events)["sequence-repeated"]

@@ -34,7 +34,7 @@ def nats(program, folder):
         folder,
     )
     expect(
-        [cause["rule"] for cause in hunted["causes"]] == ["lost-message"],
+        [cause["rule"] for cause in hunted["causes"]] == ["unseen"],
         f"the hunt has found {hunted['causes']}",
     )
     synced = servers.run(program, "nats", "nats/sync-always.toml", "--seeds", f"1..{SEEDS}")

@@ -582,6 +582,29 @@ def test_a_script_that_ends_early_leaves_no_throttle(run):
     run(THREE + 'checks.tolerate = ["vacuous"]\n' + tester, "--seeds=4", duration="8s")
 
 
+@pytest.mark.ci
+def test_records_that_were_deleted_before_their_topic_are_not_lost(run):
+    text = """
+    producer = [{ name = "w", every = "10ms" }]
+    fault = [{ at = "500ms", kind = "pause", node = "r-0", for = "1s" }]
+    action = [{ at = "1200ms", do = "delete_records", partition = "t-0" },
+              { at = "2500ms", do = "recreate_topic", topic = "t" }]"""
+    run(TOPIC + READER + text, duration="3s")
+
+
+@pytest.mark.ci
+def test_kafka_waits_for_the_last_leader_although_a_new_minimum_clears_the_elr(run):
+    text = """like = "kafka-4"
+    cluster = { brokers = 3, dedicated_controllers = true }
+    topic = [{ name = "t", replication = 2, config = { "min.insync.replicas" = 1 } }]
+    producer = [{ name = "w", every = "50ms", request_timeout = "1s", delivery_timeout = "3s" }]
+    fault = [{ at = "500ms", kind = "stop", node = "follower of t-0", restart_after = "4s" },
+             { at = "2500ms", kind = "pause", node = "leader of t-0", for = "4s" }]
+    action = [{ at = "4s", do = "alter_config", topic = "t", config."min.insync.replicas" = 2 }]"""
+    quick = "broker.heartbeat.interval.ms=150", "broker.session.timeout.ms=800"
+    run(text, "--seeds=4", *(f"--set=cluster.config.{one}" for one in quick), duration="7s")
+
+
 def test_a_log_that_a_slow_disk_is_creating_is_no_leftover():
     changes = 'like="kafka-4"', 'duration="6s"', 'disk.sync_latency="1s"', 'retarget_from="0s"'
     options = (f"--set={one}" for one in changes)

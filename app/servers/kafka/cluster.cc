@@ -50,6 +50,10 @@ class KafkaCluster final : public SimulatedCluster {
     return spec_of(scenario).programs;
   }
 
+  bool has_applications(const Scenario& scenario) const override {
+    return harness::has_applications(scenario);
+  }
+
   std::map<std::string, std::int64_t> topics_in(const Scenario& scenario) const override {
     std::map<std::string, std::int64_t> topics;
     for (const Topic& topic : spec_of(scenario).topics) topics[topic.name] = topic.partitions.low;

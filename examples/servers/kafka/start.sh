@@ -1,12 +1,30 @@
 #!/bin/sh
-# start.sh SERVER.PROPERTIES DATA_DIRECTORY: starts a node of Apache Kafka, whose directory is
-# formatted the first time.
-set -e
-java="java -XX:-PrintWarnings -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xverify:none"
-java="$java -cp $KAFKA_LIBS/* -Dorg.slf4j.simpleLogger.defaultLogLevel=warn"
-set -f
+# start.sh SERVER.PROPERTIES DATA_DIRECTORY: starts a node of Apache Kafka, whose directories are
+# formatted the first time. It adds the listeners, which Kafka wants to match the node's roles.
+set -ef
+case $(sed -n 's/^process.roles=//p' "$1") in
+  broker) listeners=PLAINTEXT://:9092 ;;
+  controller) listeners=CONTROLLER://:9093 ;;
+  *) listeners=PLAINTEXT://:9092,CONTROLLER://:9093 ;;
+esac
+settings=/tmp/server.properties
+{
+  echo "listeners=$listeners"
+  echo "advertised.listeners=$(echo "$listeners" | sed "s|//|//$(uname -n)|g")"
+  echo controller.listener.names=CONTROLLER
+  echo listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT
+  sed '/^broker.rack=$/d' "$1"
+} > $settings
+
+# The options avoid work that a short run does not repay, and threads that wake up for nothing.
+java="java -XX:-PrintWarnings -Xms256m -Xmx256m -Xmn128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
+java="$java -Xverify:none -XX:-UsePerfData -XX:+DisableAttachMechanism"
+java="$java -XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=0"
+java="$java -cp $KAFKA_LIBS/* -Dorg.slf4j.simpleLogger.defaultLogLevel=${KAFKA_LOG_LEVEL:-warn}"
+if [ -z "$(find "$2" -name meta.properties)" ]; then
+  # shellcheck disable=SC2086
+  $java kafka.tools.StorageTool format --cluster-id Zh3kqLxQS0y7vT1nW9pB2w --config $settings
+  sync
+fi
 # shellcheck disable=SC2086
-[ -f "$2/meta.properties" ] ||
-  $java kafka.tools.StorageTool format --cluster-id Zh3kqLxQS0y7vT1nW9pB2w --config "$1"
-# shellcheck disable=SC2086
-exec $java kafka.Kafka "$1"
+exec $java kafka.Kafka $settings

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "harness/faults/words.h"
+#include "harness/programs/fixed_environment.h"
 #include "harness/programs/history/printed_history.h"
 #include "harness/programs/history/spec.h"
 #include "harness/programs/server_programs.h"
@@ -13,7 +15,11 @@ namespace {
 class ProgramsDeployment final : public Deployment {
  public:
   explicit ProgramsDeployment(Run& run)
-      : run_(run), spec_(programs_spec_of(run.scenario)), history_(run), servers_(run) {
+      : run_(run),
+        spec_(programs_spec_of(run.scenario)),
+        history_(run, std::ranges::count(names_in_list(spec_.checker),
+                                         checkers::printed_log_checker) > 0),
+        servers_(run) {
     for (const Program& one : spec_.programs) {
       if (one.role() == Role::server) servers_.add(one, template_names(spec_.programs, one));
     }
@@ -25,8 +31,9 @@ class ProgramsDeployment final : public Deployment {
   bool set_up() override { return is_set_up_ = servers_.await_ready(); }
 
   void settle() override {
+    const bool are_ready = servers_.await_ready();
+    if (are_ready) await_write();
     for (ProgramNode& client : clients_) client.finish();
-    if (!servers_.await_ready()) return;
     run_.wait_until([this] { return have_ended(clients_); },
                     after(run_.world.now(), 2 * grace_period));
 
@@ -36,12 +43,16 @@ class ProgramsDeployment final : public Deployment {
                         after(run_.world.now(), run_.scenario.liveness_bound)))
       return;
 
-    run_.report(
-        {.anomaly = std::string(checkers::anomaly::no_progress),
-         .sentence =
-             format_duration(run_.scenario.liveness_bound) + " after the servers had recovered, " +
-             std::ranges::find_if_not(finals_, &ProgramNode::has_finished)->failure_reason(),
-         .variant = "final-program"});
+    const std::string why =
+        std::ranges::find_if_not(finals_, &ProgramNode::has_finished)->failure_reason();
+    if (servers_.are_beyond_repair())
+      return report_vacuous("servers stay down on damaged files, so the final state is unknown: " +
+                            why);
+    if (!are_ready) return;  // The finding about the server explains this.
+    run_.report({.anomaly = std::string(checkers::anomaly::no_progress),
+                 .sentence = format_duration(run_.scenario.liveness_bound) +
+                             " after the servers had recovered, " + why,
+                 .variant = "final-program"});
   }
 
   void check() override {
@@ -57,16 +68,60 @@ class ProgramsDeployment final : public Deployment {
   std::vector<reports::Row> status() const override { return servers_.status(); }
 
  private:
+  // The clients go on until a write succeeds. A client that begins none may be waiting on a
+  // connection that a fault has silenced, so it is restarted once.
+  void await_write() {
+    const Time since = run_.world.now();
+    const auto has_succeeded = [&] {
+      return std::ranges::count(history_.writes_since(since), checkers::Outcome::ok,
+                                &reports::Operation::outcome) > 0;
+    };
+    const auto await = [&] {
+      run_.wait_until([&] { return has_succeeded() || have_ended(clients_); },
+                      after(run_.world.now(), run_.scenario.liveness_bound));
+    };
+    await();
+    if (!has_succeeded() && history_.writes_since(since).size() <= clients_.size() &&
+        !have_ended(clients_)) {
+      for (ProgramNode& client : clients_) client.stop(Duration{});
+      await();
+    }
+    if (has_succeeded()) return;
+
+    const std::vector<const reports::Operation*> writes = history_.writes_since(since);
+    const auto has_written = [&](const ProgramNode& client) {
+      return !client.has_finished() &&
+             std::ranges::any_of(run_.result.operations, [&](const reports::Operation& one) {
+               return one.writes && one.lane == client.name();
+             });
+    };
+    const auto writer = std::ranges::find_if(clients_, has_written);
+    if (writer == clients_.end())
+      return run_.result.exemptions.push_back(
+          {"a write after the healing", "no client went on writing"});
+    if (writes.empty())
+      return run_.report({.anomaly = std::string(checkers::anomaly::no_progress),
+                          .sentence = format_duration(run_.world.now() - since) +
+                                      " after the servers had recovered, " + writer->name() +
+                                      " had begun no write, although it was restarted",
+                          .variant = "no-write"});
+    run_.report({.anomaly = std::string(checkers::anomaly::no_progress),
+                 .sentence = format_duration(run_.world.now() - since) +
+                             " after the servers had recovered, none of " +
+                             counted(std::ssize(writes), "write") +
+                             " had succeeded; the last was " + writes.back()->text + " of " +
+                             writes.back()->lane,
+                 .variant = "no-write"});
+  }
+
   void add_clients(const Program& one) {
     const bool is_final = one.role() == Role::final;
     for (const std::string& name : one.nodes()) {
-      NodeNames hosts = hosts_of(run_.topology);
-      if (is_final) hosts.push_back(name);
       const auto take_line = [this, is_final](const auto&... printed) {
         return history_.take(printed..., is_final);
       };
       const sim::process::MachineOptions options =
-          machine_options(one, name, hosts, template_names(spec_.programs, one));
+          fixed_machine_options(run_, one, name, template_names(spec_.programs, one));
       (is_final ? finals_ : clients_)
           .emplace_back(run_, one, options, ProgramHooks{.take_line = take_line});
     }
@@ -77,6 +132,7 @@ class ProgramsDeployment final : public Deployment {
     for (const std::deque<ProgramNode>* nodes : {&clients_, &finals_}) {
       for (const ProgramNode& node : *nodes) {
         failures += node.failures();
+        run_.result.program.read_paths.merge(node.notes().read_paths);
         if (node.error() || (node.failures() > 0 && !history_.has_success_of(node)))
           report_vacuous(node.failure_reason());
       }
@@ -91,7 +147,7 @@ class ProgramsDeployment final : public Deployment {
         report_vacuous("no operation of the final program " + node.name() +
                        " has succeeded, so the final state is unknown");
     }
-    history_.run_checker(spec_.checker);
+    history_.run_checkers(names_in_list(spec_.checker));
   }
 
   void report_vacuous(const std::string& why) {

@@ -5,14 +5,16 @@
 #include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
+#include <ranges>
 
 namespace faultline::harness::programs {
 namespace {
 
 constexpr std::size_t history_bytes_max = 256 << 20;
 constexpr std::size_t value_bytes_shown = 200;
-constexpr std::array reading_functions{"read",    "get",   "contains", "fetch",
-                                       "dequeue", "drain", "poll",     "pop"};
+constexpr std::array reading_functions{"read",  "get",  "contains", "fetch",  "dequeue",
+                                       "drain", "poll", "pop",      "assign", "subscribe"};
+constexpr std::array log_functions{"send", "poll", "txn", "assign", "subscribe"};
 
 std::string shortened_text(std::string_view text) {
   return std::string(text.substr(0, value_bytes_shown)) +
@@ -61,10 +63,12 @@ bool PrintedHistory::take(const ProgramNode& node, sim::process::Output output,
   const std::string function = event["f"];
   const std::string value = event["value"].is_null() ? "" : " " + shown(event["value"]);
   std::vector<reports::Operation>& operations = run_.result.operations;
+  checkers::ObjectHistory& history =
+      has_log_ && std::ranges::count(log_functions, function) > 0 ? log_history_ : history_;
   event["op"] = process.operation.value_or(operations.size());
   if (type == "invoke") {
     process.operation = operations.size();
-    history_.operations.push_back(static_cast<std::uint32_t>(operations.size()));
+    history.operations.push_back(static_cast<std::uint32_t>(operations.size()));
     operations.push_back({.lane = node.name(),
                           .begin = now,
                           .end = now,
@@ -87,25 +91,51 @@ bool PrintedHistory::take(const ProgramNode& node, sim::process::Output output,
   event["time"] = (now - Time{}).count();
   if (is_final) event["final?"] = true;
   for (const char* own : {"index", "object"}) event.erase(own);
-  history_.events.push_back({now, event.dump(-1, ' ', true)});
-  history_bytes_ += history_.events.back().json.size();
+  history.events.push_back({now, event.dump(-1, ' ', true)});
+  history_bytes_ += history.events.back().json.size();
   return true;
 }
 
-void PrintedHistory::run_checker(const std::string& checker) {
+std::vector<const reports::Operation*> PrintedHistory::writes_since(Time time) const {
+  std::vector<const reports::Operation*> writes;
+  for (const reports::Operation& operation : run_.result.operations | std::views::reverse) {
+    if (operation.begin < run_.since_begin(time)) break;
+    if (operation.writes) writes.push_back(&operation);
+  }
+  std::ranges::reverse(writes);
+  return writes;
+}
+
+void PrintedHistory::run_checkers(const NodeNames& names) {
   const auto report_vacuous = [this](const std::string& why) {
     run_.report({.anomaly = std::string(checkers::anomaly::vacuous), .sentence = why});
   };
   if (!mistake_.empty()) return report_vacuous(mistake_);
-  if (history_.events.empty()) return report_vacuous("no client has printed an operation");
+  if (run_.result.operations.empty()) return report_vacuous("no client has printed an operation");
+  if (names.size() == 1 && has_log_ && !history_.events.empty())
+    return report_vacuous("the checker of logs does not know " + history_.events.front().json);
 
-  history_.model = checker;
-  run_.result.objects.push_back(std::move(history_));
+  for (const std::string& name : names) {
+    const checkers::ObjectHistory& history =
+        name == checkers::printed_log_checker ? log_history_ : history_;
+    if (history.events.empty())
+      return report_vacuous("no client has printed an operation for the checker " + name);
+    run_.result.objects.emplace_back(history).model = name;
+  }
   run_.check_history();
   const checkers::Verdict& verdict = run_.result.log;
   run_.result.metrics.push_back({"operations", "operations", run_.result.operations.size()});
+  const auto acknowledged_in = [&](const checkers::ObjectHistory& history) {
+    return static_cast<std::uint64_t>(std::ranges::count_if(history.operations, [&](auto index) {
+      const reports::Operation& one = run_.result.operations[index];
+      return one.writes && one.outcome == checkers::Outcome::ok;
+    }));
+  };
+  // A client prints each write a second time for the checker of logs.
   run_.result.metrics.push_back(
-      {"acknowledged", "acknowledged writes", verdict.vacuity.acknowledged});
+      {"acknowledged", "acknowledged writes",
+       names.size() == 1 ? verdict.vacuity.acknowledged
+                         : std::max(acknowledged_in(history_), acknowledged_in(log_history_))});
 
   if (verdict.outcome == checkers::Verdict::Outcome::unknown) return report_vacuous(verdict.reason);
 

@@ -19,15 +19,18 @@ namespace faultline::harness::programs {
 class PrintedHistory {
  public:
   /// Adds the operations to the result of `run`.
-  explicit PrintedHistory(Run& run) : run_(run) {}
+  PrintedHistory(Run& run, bool has_log) : run_(run), has_log_(has_log) {}
 
   /// Records the line if it looks like an event, and returns whether it does. A line looks like an
   /// event if it contains the quoted strings "type" and "f".
   bool take(const ProgramNode& node, sim::process::Output output, std::string_view line,
             bool is_final);
   bool has_success_of(const ProgramNode& node) const { return successful_.contains(node.name()); }
-  /// Reports the findings of the named checker, or any errors in the printed lines.
-  void run_checker(const std::string& checker);
+  /// Returns the writes that began at or after `time`, on the world's clock.
+  std::vector<const reports::Operation*> writes_since(Time time) const;
+  /// Reports the findings of the named checkers, or any errors in the printed lines. Beside others,
+  /// the checker of logs gets its own operations, and they get the rest.
+  void run_checkers(const NodeNames& names);
 
  private:
   struct Process {
@@ -38,8 +41,10 @@ class PrintedHistory {
   Run& run_;
   /// The processes, keyed by node, start number and the "process" field.
   std::map<std::tuple<std::string, std::uint64_t, std::string>, Process> processes_;
-  std::set<std::string> successful_;  // The nodes that have printed "ok".
-  checkers::ObjectHistory history_;
+  std::set<std::string> successful_;     // The nodes that have printed "ok".
+  checkers::ObjectHistory history_;      // All operations but those of a log.
+  checkers::ObjectHistory log_history_;  // It stays empty unless `has_log` is set.
+  const bool has_log_;
   std::size_t history_bytes_ = 0;
   std::string mistake_;  // The first error found in the printed lines.
 };

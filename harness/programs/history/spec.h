@@ -10,12 +10,13 @@
 namespace faultline::harness::programs {
 
 struct ProgramsSpec {
-  std::string checker;  // The checker's name, as in `faultline check --model`.
+  std::string
+      checker;  // Names as in `faultline check --model`, or "log", with commas between them.
   std::vector<Program> programs;
 };
 
 inline void describe(Fields& fields, ProgramsSpec& spec) {
-  fields.add("checker", spec.checker, fixed);
+  fields.add("checker", spec.checker, {.fixed = true, .may_be_list = true});
   fields.add("program", spec.programs, fixed);
 }
 

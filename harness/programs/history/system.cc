@@ -7,6 +7,7 @@
 #include <set>
 
 #include "checkers/formats/check_text.h"
+#include "harness/programs/fixed_environment.h"
 #include "harness/programs/history/deployment.h"
 #include "harness/programs/history/spec.h"
 #include "harness/programs/server_programs.h"
@@ -27,6 +28,11 @@ class ProgramsSystem final : public System, public Hosting, public Shrinking, pu
     return Error(Errc::unsupported, "programs run only in the simulator");
   }
 
+  void record_environment(Scenario& scenario, bool is_from_report) const override {
+    for (Program& one : scenario.spec.as<ProgramsSpec>().programs)
+      harness::record_environment(one, is_from_report);
+  }
+
   std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override {
     std::vector<ExternalProgram> programs;
     for (const Program& one : programs_spec_of(scenario).programs)
@@ -35,8 +41,11 @@ class ProgramsSystem final : public System, public Hosting, public Shrinking, pu
   }
 
   Topology topology(const Scenario& scenario) const override {
-    Topology topology{.servers = {}, .own_faults = {FaultKind::stop}};
+    Topology topology{.servers = {}};
     add_programs(topology, programs_spec_of(scenario).programs);
+    for (const Program& one : programs_spec_of(scenario).programs) {
+      if (one.role() == Role::server) add_server_program(topology, one, one.nodes());
+    }
     return topology;
   }
 
@@ -51,9 +60,15 @@ class ProgramsSystem final : public System, public Hosting, public Shrinking, pu
     if (!has(Role::server) || !has(Role::client))
       problems.add("program",
                    "expected a [[program]] for the servers, and one with role = \"client\"");
-    const std::vector<std::string_view> checkers = formats::checker_names();
-    if (std::ranges::count(checkers, spec.checker) == 0)
-      problems.add("checker", fmt::format("expected one of {}", fmt::join(checkers, ", ")));
+    std::vector<std::string_view> known = formats::checker_names();
+    known.push_back(checkers::printed_log_checker);
+    const NodeNames named = names_in_list(spec.checker);
+    const auto is_known = [&](const std::string& name) {
+      return std::ranges::count(known, name) > 0;
+    };
+    if (named.empty() || !std::ranges::all_of(named, is_known))
+      problems.add("checker",
+                   fmt::format("expected one of {}, or a list of them", fmt::join(known, ", ")));
 
     check_names(spec.programs, problems);
     for (std::size_t i = 0; i < spec.programs.size(); ++i) {
@@ -65,6 +80,7 @@ class ProgramsSystem final : public System, public Hosting, public Shrinking, pu
             "applications and built-in servers belong in a scenario without system = \"programs\"");
       check_program(one, one.role() == Role::server, template_names(spec.programs, one), path,
                     problems);
+      check_environment(one, path, problems);
     }
   }
 

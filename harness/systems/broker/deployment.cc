@@ -158,7 +158,7 @@ class BrokerDeployment final : public KafkaDeployment, public BrokerInsides {
       world_.restart(host->node(), audit_restart);
     }
 
-    run_.wait_until([&] { return brokers_.starts() >= starts && brokers_.all_serve(); },
+    run_.wait_until([&] { return brokers_.starts() >= starts && brokers_.are_ready(); },
                     within(audit_time));
     if (is_cluster(run_.scenario)) cluster_monitor_.check_recovered(monitor_.recovered());
     check_freed();
@@ -365,7 +365,7 @@ class BrokerDeployment final : public KafkaDeployment, public BrokerInsides {
   // then has to keep the log.
   void check_freed() {
     const auto damages = [](const FaultSpec& fault) { return destroys_data(fault.kind); };
-    if (!brokers_.all_serve() || std::ranges::any_of(run_.scenario.faults, damages)) return;
+    if (!brokers_.are_ready() || std::ranges::any_of(run_.scenario.faults, damages)) return;
     std::vector<LogErasureMonitor::Disks> brokers;
     for (const auto& host : hosts_) {
       if (!host->lacks_directory()) brokers.push_back(host->disks());

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/systems/broker/monitors/abstract_states.h"
 #include "harness/systems/broker/monitors/cluster_monitor.h"
 #include "harness/systems/broker/monitors/snapshot.h"
 #include "harness/systems/kafka/spec/like.h"
@@ -82,7 +83,7 @@ std::vector<std::int32_t> MemoryView::ids_of(const Target& target) const {
 
 Stability MemoryView::stability() {
   Stability current = stability_of(
-      state_, brokers_.all_serve() ? brokers_.running() : std::vector<RunningServer>());
+      state_, brokers_.are_ready() ? brokers_.running() : std::vector<RunningServer>());
   if (!is_like_kafka(state_.scenario)) current.fetch_backoff = ReplicasConfig{}.fetch_backoff;
 
   const bool has_recovered = last_.is_settled && last_.disturbances == current.disturbances;

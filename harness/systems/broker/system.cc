@@ -13,6 +13,7 @@
 #include "harness/systems/broker/cluster/real_brokers.h"
 #include "harness/systems/broker/deployment.h"
 #include "harness/systems/broker/explain/explainer.h"
+#include "harness/systems/kafka/cluster/capabilities.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/spec/server_settings.h"
 
@@ -88,11 +89,11 @@ std::unique_ptr<Deployment> BrokerSystem::deploy(Run& run) const {
 }
 
 Result<std::vector<std::string>> BrokerSystem::fit_to_real_servers(Scenario& scenario) const {
-  return fit_to_real_brokers(scenario);
+  return leave_out_lacks(scenario);
 }
 
 Result<> BrokerSystem::check_server_settings(const Scenario& scenario) const {
-  TRY(plan_cluster(scenario, 1));
+  if (!has_program_brokers(scenario)) TRY(plan_cluster(scenario, 1));
   return {};
 }
 

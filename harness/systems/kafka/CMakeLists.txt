@@ -6,7 +6,7 @@ faultline_component(kafka
     spec/setting_*.cc spec/shrinking.cc shares/share_setup.cc shares/share_observer.cc
   WARM . cluster topics spec workloads shares
   ALONE scripts/files.cc
-  DEPS harness invariants log_checker share_checker protocol client config coordinator_common
+  DEPS harness invariants log_checker share_checker protocol client config
     reports checkers programs
   PRIVATE_LIBS fmt::fmt re2::re2)
 

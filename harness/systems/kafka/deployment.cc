@@ -5,6 +5,8 @@
 #include "harness/systems/kafka/cluster/protocol_view.h"
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/workloads/listed_requests.h"
+#include "harness/systems/kafka/workloads/replica_comparison.h"
 
 namespace faultline::harness {
 namespace {
@@ -14,12 +16,18 @@ class ObservedDeployment final : public KafkaDeployment {
   ObservedDeployment(Run& run, std::unique_ptr<Servers> servers)
       : KafkaDeployment(std::make_unique<RunState>(run)), own_servers_(std::move(servers)) {
     add_clients(*own_servers_);
-    state().view = &view_.emplace(state());
+    state().view = &view_.emplace(state(), *own_servers_);
+    replica_reader_ = run.add_node("replica-reader", [this](Env& env) {
+      compare_replicas(env, state());
+      has_compared_ = true;
+    });
   }
 
-  void stop_workload() override {
-    KafkaDeployment::stop_workload();
-    view_->stop();
+  void settle() override {
+    KafkaDeployment::settle();
+    if (!has_caught_up()) return;
+    run_.world.restart(replica_reader_, Duration{});
+    run_.wait_until([this] { return has_compared_; }, no_deadline);
   }
 
   void check() override {
@@ -30,6 +38,8 @@ class ObservedDeployment final : public KafkaDeployment {
  private:
   const std::unique_ptr<Servers> own_servers_;
   std::optional<ProtocolView> view_;
+  sim::NodeId replica_reader_ = sim::no_node;
+  bool has_compared_ = false;
 };
 
 }  // namespace
@@ -46,7 +56,9 @@ void KafkaDeployment::add_clients(Servers& servers) {
 // All brokers come first, because a new topic is spread only over the brokers that are present.
 bool KafkaDeployment::set_up() {
   were_ready_ = servers_->await_ready();
-  return is_set_up_ = were_ready_ && clients_->create_topics() && state_->view->begin();
+  if (!were_ready_ || !clients_->create_topics() || !state_->view->begin()) return false;
+  state_->set_up_refusal = unlisted_request_of_clients(*state_);
+  return is_set_up_ = state_->set_up_refusal.empty();
 }
 
 void KafkaDeployment::start_workload() {
@@ -59,21 +71,34 @@ void KafkaDeployment::start_workload() {
   clients_->start();
 }
 
+bool KafkaDeployment::drive_workload() {
+  std::int64_t testers = 0;
+  for (const Admin& admin : state_->spec.admins) testers += admin.once ? admin.count : 0;
+  if (testers == 0) return false;
+  run_.wait_until([&] { return std::ssize(state_->finished_admins) == testers; },
+                  after(state_->now(), run_.scenario.duration));
+  return true;
+}
+
 void KafkaDeployment::stop_workload() {
   clients_->note_end_of_workload();
   clients_->stop();
 }
 
+// Without all of its servers a cluster may never finish. The final reads still get their chance,
+// because they may show a loss.
 void KafkaDeployment::settle() {
-  servers_->await_ready();
-  catch_up();
+  if (servers_->await_ready()) return catch_up();
+  lacks_server_ = true;
+  clients_->finish(after(state_->now(), run_.scenario.liveness_bound));
 }
 
 void KafkaDeployment::catch_up() {
   const Time deadline = after(state_->now(), catch_up_bound(run_.scenario));
-  if (!clients_->finish(deadline)) return;
-  run_.wait_until([this] { return (not_converged_ = state_->view->not_converged()).empty(); },
-                  deadline);
+  has_caught_up_ =
+      clients_->finish(deadline) &&
+      run_.wait_until([this] { return (not_converged_ = state_->view->not_converged()).empty(); },
+                      deadline);
 }
 
 void KafkaDeployment::check() {
@@ -85,7 +110,8 @@ Evidence KafkaDeployment::evidence() const {
   return {.clients = *clients_,
           .not_converged = not_converged_,
           .proof = {run_.began(), state_->now()},
-          .set_up = is_set_up_};
+          .set_up = is_set_up_,
+          .lacks_server = lacks_server_};
 }
 
 void KafkaDeployment::conclude(const Evidence& evidence) {
@@ -106,7 +132,8 @@ NodeNames KafkaDeployment::resolve(std::string_view role) const {
 
 std::string KafkaDeployment::server_with_id(std::int32_t id) const {
   const NodeNames names = server_names(run_.scenario);
-  const auto server = std::ranges::find(names, id, server_id);
+  const auto server =
+      std::ranges::find(names, id, [this](const std::string& one) { return state_->id_of(one); });
   return server == names.end() ? std::string() : *server;
 }
 

@@ -20,6 +20,7 @@ class KafkaDeployment : public Deployment {
 
   bool set_up() override;
   void start_workload() override;
+  bool drive_workload() override;
   void stop_workload() override;
   void settle() override;
   void check() override;
@@ -36,6 +37,10 @@ class KafkaDeployment : public Deployment {
 
   /// Called at the end with the measurements for each [[property]]. May be null.
   OnSamples on_samples;
+  /// `listener` gets the result of each conformance test of an admin with `once`.
+  void on_test(std::function<void(const TestResult&)> listener) {
+    state_->on_test = std::move(listener);
+  }
 
  protected:
   explicit KafkaDeployment(std::unique_ptr<RunState> state);
@@ -45,6 +50,7 @@ class KafkaDeployment : public Deployment {
   RunState& state() const { return *state_; }
   ScenarioClients& clients() { return *clients_; }
   bool is_set_up() const { return is_set_up_; }
+  bool has_caught_up() const { return has_caught_up_; }
   /// Runs the world until the clients have ended, the final reads are made and all replicas are in
   /// sync, or until that is overdue.
   void catch_up();
@@ -61,6 +67,8 @@ class KafkaDeployment : public Deployment {
   LivenessFailure not_converged_;  // The reason why the cluster had not converged by the deadline.
   bool were_ready_ = false;
   bool is_set_up_ = false;
+  bool lacks_server_ = false;
+  bool has_caught_up_ = false;
 };
 
 /// Deploys our clients beside brokers that the harness cannot look into. Requires: `servers` have

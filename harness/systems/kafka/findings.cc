@@ -33,7 +33,8 @@ checkers::LogPromises promises_of(RunState& state) {
   // indefinite.
   promises.indefinite_in_order = false;
   promises.polls_take_turns = true;
-  promises.has_all_commits = state.spec.programs.empty();
+  promises.has_all_commits = !has_applications(scenario);
+  promises.generations_restart = has_program_brokers(scenario);
 
   // A duplicate is a failure for idempotent producers, or for all producers if the scenario forbids
   // duplicates.
@@ -214,10 +215,13 @@ void report_unexpected_errors(const RunState& state) {
   Run& run = state.run;
   for (const UnexpectedError& unexpected_error : state.unexpected_errors) {
     const Time at = run.since_begin(unexpected_error.at);
-    run.report({.anomaly = std::string(anomaly::unexpected_error),
-                .sentence = say("{}: {}", unexpected_error.node, unexpected_error.what),
-                .seen = checkers::Sighting{after(at, -RunState::sighting_background), at},
-                .variant = unexpected_error.variant});
+    // The errors of another program's broker are no defect of Faultline.
+    run.report(
+        {.anomaly = std::string(has_program_brokers(state.scenario) ? anomaly::server_error
+                                                                    : anomaly::unexpected_error),
+         .sentence = say("{}: {}", unexpected_error.node, unexpected_error.what),
+         .seen = checkers::Sighting{after(at, -RunState::sighting_background), at},
+         .variant = unexpected_error.variant});
   }
 }
 
@@ -267,7 +271,7 @@ void collect_findings(RunState& state, const Evidence& evidence) {
 
   run.report(seen_inside(state));
   if (const LivenessFailure missing = missing_progress(scenario, state.groups, evidence);
-      !missing.empty() && state.set_up_refusal.empty()) {
+      !missing.empty() && state.set_up_refusal.empty() && !evidence.lacks_server) {
     run.report({.anomaly = std::string(anomaly::no_progress),
                 .subject = missing.partition,
                 .sentence = evidence.lost_quorum.empty()

@@ -27,6 +27,8 @@ struct Evidence {
   std::string lost_quorum{};
   checkers::Sighting proof;  // The period from the start of the workload to the deadline.
   bool set_up = false;       // The topics were created.
+  bool lacks_server =
+      false;  // One did not come back, which has a finding or an exemption of its own.
 };
 
 /// Reports all findings to the run, and moves the history from `state` into the run's result.

@@ -35,7 +35,7 @@ bool may_lose_committed(const RunState& state, const std::string& topic) {
 
 bool checks_linearizability(const Scenario& scenario) {
   const KafkaSpec& spec = spec_of(scenario);
-  return spec.checks.log && spec.checks.linearizable && spec.programs.empty();
+  return spec.checks.log && spec.checks.linearizable && !has_applications(scenario);
 }
 
 EndReader::Options end_reader_options(RunState& state) {
@@ -46,7 +46,7 @@ EndReader::Options end_reader_options(RunState& state) {
       .fetched = {},
       .mean_pause = is_like_kafka(state.scenario) ? end_read_pause_like_kafka : end_read_pause};
   for (const std::string& broker : broker_names(state.scenario))
-    options.brokers[server_id(broker)] = {broker, broker_port};
+    options.brokers[state.id_of(broker)] = {broker, broker_port};
 
   for (const Topic& topic : state.spec.topics) {
     if (may_lose_committed(state, topic.name)) continue;
@@ -86,8 +86,9 @@ void name_answering_brokers(const RunState& state, std::span<const EndReader::An
 
     const char* standing = "and had not been deposed";
     if (is_excused) standing = state.led_epochs ? "after it was deposed" : "which was not the last";
-    finding.sentence += checkers::say("; broker-{} gave that end in leader epoch {}, {}",
-                                      answer->broker, answer->leader_epoch, standing);
+    finding.sentence +=
+        checkers::say("; {} gave that end in leader epoch {}, {}", state.node_of(answer->broker),
+                      answer->leader_epoch, standing);
   }
 }
 

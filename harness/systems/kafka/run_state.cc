@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/client/connection.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
+#include "harness/systems/kafka/subjects.h"
 #include "harness/systems/kafka/workloads/old_versions.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
@@ -20,6 +22,11 @@ namespace {
 constexpr BackoffConfig quick_backoff{10ms, 200ms};
 
 }  // namespace
+
+bool is_unlisted(const client::ClientError& error) {
+  return error.is_transport() && error.transport == Errc::unsupported &&
+         error.transport.detail.ends_with(client::no_common_version);
+}
 
 RunState::RunState(Run& of_run)
     : run(of_run),
@@ -82,10 +89,27 @@ void RunState::note_read(checkers::PartitionIndex partition, std::int64_t number
 void RunState::topic_goes(const std::string& topic, const std::string& node) {
   remade.goes(topic, node);
   const auto of_topic = [&](const auto& entry) { return entry.first.topic == topic; };
+  for (const auto& [partition, offset] : deleted_below) {
+    if (partition.topic != topic) continue;
+    std::int64_t& required_from = entered_at[history_partition(partition)];
+    required_from = std::max(required_from, offset);
+  }
   std::erase_if(acknowledged, of_topic);
   std::erase_if(deleted_below, of_topic);
   std::erase_if(requested_below, of_topic);
   std::erase_if(gone_below, of_topic);
+}
+
+std::string RunState::node_of(std::int32_t broker) const {
+  for (const auto& [node, id] : stated_ids) {
+    if (id == broker) return node;
+  }
+  return broker_called(broker);
+}
+
+std::int32_t RunState::id_of(const std::string& server) const {
+  const auto stated = stated_ids.find(server);
+  return stated == stated_ids.end() ? server_id(server) : stated->second;
 }
 
 std::int32_t RunState::new_process(const std::string& client) {
@@ -126,6 +150,7 @@ void RunState::report(const checkers::RuleSet& set, std::vector<checkers::Findin
 }
 
 void RunState::check_error(const std::string& node, const client::ClientError& error) {
+  if (is_unlisted(error) && has_program_brokers(scenario)) return;
   const bool unforeseen = error.code == protocol::ErrorCode::unknown_server_error;
   const bool nonsense = error.is_transport() &&
                         (error.transport == Errc::malformed ||

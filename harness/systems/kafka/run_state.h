@@ -53,6 +53,25 @@ struct AdminTally {
   std::string last_error{};
 };
 
+/// What became of one conformance test.
+struct TestResult {
+  enum class Outcome : std::uint8_t {
+    passed,
+    differs,  // It has passed, without steps in which Apache Kafka is known to differ from us.
+    failed,
+    unsupported,  // The brokers do not list a request that it needs.
+    skipped,      // It needs another cluster, or another setting.
+    undecided,    // A request had no usable response.
+  };
+
+  std::string name;
+  Outcome outcome = Outcome::passed;
+  std::string detail{};
+};
+
+/// Returns whether the client did not send a request, because the broker does not list it.
+bool is_unlisted(const client::ClientError& error);
+
 class SecureCluster;
 
 struct RunState : ClientHistory {
@@ -83,6 +102,10 @@ struct RunState : ClientHistory {
   /// Notes that `node` is about to delete and recreate the topic, which invalidates what is known
   /// about the topic.
   void topic_goes(const std::string& topic, const std::string& node);
+  /// Return a server's node and its id. Our "broker-N" has the id N, but a program may have
+  /// another.
+  std::string node_of(std::int32_t broker) const;
+  std::int32_t id_of(const std::string& server) const;
   /// Allocates a process of the history for `client`. Every start of a client is a new process.
   std::int32_t new_process(const std::string& client);
   /// Names `client` as the sender of the records with this client number
@@ -163,9 +186,10 @@ struct RunState : ClientHistory {
   /// When an admin last asked for a server to become a voter, by server id. The server may become a
   /// voter for as long as the request may be in flight.
   std::map<std::int32_t, Time> asked_to_vote;
+  std::map<std::string, std::int32_t> stated_ids;  // What Metadata has said of each program.
   RemadeTopics remade;
   /// The offset at which a consumer entered each log after reading another incarnation of the
-  /// topic. The consumer may skip the records below that offset.
+  /// topic, or below which records were deleted before their topic. No read has to return those.
   std::map<checkers::PartitionIndex, std::int64_t> entered_at;
   /// The partition that a record was sent to. It is tracked by record number, and only if topics
   /// can be recreated. `settled` means that the record is in that partition and in no other.
@@ -189,6 +213,8 @@ struct RunState : ClientHistory {
   /// The dynamic settings of brokers that the current script of an admin node may have left behind,
   /// by that node and by the broker's id. An empty id stands for the whole cluster.
   std::map<std::string, std::map<std::string, std::vector<std::string>>> settings_of_scripts;
+  std::set<std::string> finished_admins;  // The nodes with `once` that have done all.
+  std::function<void(const TestResult&)> on_test = [](const TestResult&) {};
   std::string set_up_refusal;  // Why the cluster has refused a topic or a group of the scenario.
   std::int32_t next_process = 0;
   std::uint32_t conformance_tests = 0;  // The number of tests that have started.

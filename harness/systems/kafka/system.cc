@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/programs/fixed_environment.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/deployment.h"
 #include "harness/systems/kafka/spec/spec.h"
@@ -23,6 +24,14 @@ std::vector<ExternalProgram> KafkaSystem::external_programs(const Scenario& scen
   for (const Program& program : spec_of(scenario).programs)
     programs.push_back(external_program(program));
   return programs;
+}
+
+void KafkaSystem::record_environment(Scenario& scenario, bool is_from_report) const {
+  if (!has_program_brokers(scenario)) return;
+  harness::record_environment(spec_of(scenario).cluster.program, is_from_report);
+  if (has_applications(scenario)) return;
+  for (Program& server : spec_of(scenario).programs)
+    harness::record_environment(server, is_from_report);
 }
 
 bool KafkaSystem::is_forkable(const Scenario& scenario) const {

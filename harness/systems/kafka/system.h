@@ -28,6 +28,9 @@ class KafkaSystem : public System,
 
   bool can_reach(const Probe& probe, const Scenario& scenario) const override;
   std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override;
+  void record_environment(Scenario& scenario, bool is_from_report) const override;
+  Result<std::vector<std::string>> fit_to_cluster(Scenario& scenario,
+                                                  const Scenario& cluster) const override;
   bool is_forkable(const Scenario& scenario) const override;
 
   std::vector<Division> divisions() const override;
@@ -53,5 +56,8 @@ class KafkaSystem : public System,
   /// start can check those of a program. Errors: a message for the user.
   virtual Result<> check_server_settings(const Scenario& /*scenario*/) const { return {}; }
 };
+
+/// Removes what promises_timing() looks for.
+void drop_bounds_on_times(Scenario& scenario);
 
 }  // namespace faultline::harness

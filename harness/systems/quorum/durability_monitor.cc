@@ -54,7 +54,7 @@ void DurabilityMonitor::take(const sim::DiskStep& step) {
   } else if (step.kind == Kind::named) {
     if ((is_draft(step.path) || is_note(step.target)) && !is_unplugged(step.target))
       order_.named(parent_path(step.target), step.target);
-  } else if (!is_draft(step.path) || is_unplugged(step.path)) {
+  } else if (step.kind != Kind::rename || !is_draft(step.path) || is_unplugged(step.path)) {
     return;
   } else if (const std::optional<sim::FileState> file = run_.world.file_state(node_, step.path)) {
     run_.count(drafts_examined);

@@ -1,5 +1,6 @@
 #include "harness/systems/zookeeper/program_servers.h"
 
+#include "harness/programs/fixed_environment.h"
 #include "harness/programs/server_programs.h"
 
 namespace faultline::harness::zk {
@@ -9,6 +10,7 @@ void check_program_servers(const Scenario& scenario, Problems& problems) {
   const ZooKeeperSpec& spec = zookeeper_spec_of(scenario);
   check_program(spec.ensemble.program, true, {{{"peers", {server_name(1)}}}}, "ensemble.program",
                 problems);
+  check_environment(spec.ensemble.program, "ensemble.program", problems);
   const auto refuse = [&](bool is_used, const std::string& path) {
     if (is_used)
       problems.add(path,

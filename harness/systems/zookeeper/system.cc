@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checkers/coordination/rules.h"
+#include "harness/programs/fixed_environment.h"
 #include "harness/programs/server_programs.h"
 #include "harness/scenario/sampling.h"
 #include "harness/system.h"
@@ -60,6 +61,10 @@ class ZooKeeperSystem final : public System,
   Result<std::vector<std::string>> fit_to_real_servers(Scenario& scenario) const override {
     return fit_to_real_ensemble(scenario);
   }
+  void record_environment(Scenario& scenario, bool is_from_report) const override {
+    if (has_program_servers(scenario))
+      harness::record_environment(changed_spec_of(scenario).ensemble.program, is_from_report);
+  }
   bool is_forkable(const Scenario& scenario) const override {
     return !has_program_servers(scenario);
   }
@@ -89,7 +94,10 @@ class ZooKeeperSystem final : public System,
       topology.clients.push_back(client.name);
       if (client.workload == Workload::lock) lockers.push_back(client.name);
     }
-    if (has_program_servers(scenario)) return topology;
+    if (has_program_servers(scenario)) {
+      add_server_program(topology, ensemble.program, topology.servers);
+      return topology;
+    }
 
     topology.own_faults.insert(
         topology.own_faults.end(),

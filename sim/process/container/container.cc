@@ -268,7 +268,8 @@ void Container::note_change(std::string path) {
 
 void Container::note_read(const std::string& path) {
   constexpr std::size_t paths_max = 100'000;
-  if (options_.start_seed && notes.read_paths.size() < paths_max) notes.read_paths.insert(path);
+  if ((options_.start_seed || options_.notes_reads) && notes.read_paths.size() < paths_max)
+    notes.read_paths.insert(path);
 }
 
 // Writes the container's own copy of /etc/hosts. The open must not follow a symbolic link, because

@@ -1,6 +1,7 @@
 """Loads the experiments from scenarios/fidelity and examples/servers/kafka. real.py takes its
 parameters from the files of scenarios/fidelity."""
 
+import copy
 import hashlib
 import json
 import re
@@ -32,8 +33,10 @@ class Experiment:
 
     def digest(self):
         """Changes with the scenario's values, but not with its comments. A measurement holds for
-        one digest."""
-        return hashlib.sha256(json.dumps(self.scenario, sort_keys=True).encode()).hexdigest()[:8]
+        one digest. How the program finds its jars is no part of that."""
+        scenario = copy.deepcopy(self.scenario)
+        scenario["cluster"].get("program", {}).pop("inherit_environment", None)
+        return hashlib.sha256(json.dumps(scenario, sort_keys=True).encode()).hexdigest()[:8]
 
 
 def all_experiments():
@@ -41,6 +44,7 @@ def all_experiments():
         Experiment(path)
         for folder in FOLDERS
         for path in sorted(folder.glob("*.toml"), key=lambda path: path.stem)
+        if "fault" in tomllib.loads(path.read_text())  # cluster.toml only describes the brokers.
     ]
 
 

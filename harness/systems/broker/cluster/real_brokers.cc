@@ -7,8 +7,6 @@
 
 #include "harness/real/real_servers.h"
 #include "harness/systems/broker/cluster/cluster_plan.h"
-#include "harness/systems/kafka/cluster/program_brokers.h"
-#include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/server_settings.h"
 
 namespace faultline::harness {
@@ -76,48 +74,7 @@ Result<RealPlan> plan_real_cluster(const Run& run, const ServerRoutes& routes) {
   return plan;
 }
 
-// Names a setting that makes the scenario a test of something that real brokers do not have.
-std::string simulated_subject(const Scenario& scenario) {
-  const KafkaSpec& spec = spec_of(scenario);
-  if (!spec.programs.empty()) return "[[program]]";
-  if (has_program_brokers(scenario)) return "[cluster.program]";
-  if (is_like_kafka(scenario)) return fmt::format("like = \"{}\"", name_of(spec.like));
-  if (spec.cluster.secure) return "cluster.secure";
-  if (!spec.cluster.first_config.empty()) return "cluster.first_config";
-  if (any_admin_does(scenario, AdminAction::recreate_topic)) return "the action recreate_topic";
-  if (any_admin_does(scenario, AdminAction::change_voters)) return "the action change_voters";
-  if (any_admin_does(scenario, AdminAction::play_script)) return "the action play_script";
-  return {};
-}
-
 }  // namespace
-
-Result<std::vector<std::string>> fit_to_real_brokers(Scenario& scenario) {
-  if (const std::string setting = simulated_subject(scenario); !setting.empty())
-    return Error(Errc::unsupported, setting + " works only in the simulator");
-
-  KafkaSpec& spec = spec_of(scenario);
-  std::vector<std::string> left_out;
-  const auto reset = [&]<class T>(T& setting, const T& standard, const char* name) {
-    if (std::exchange(setting, standard) != standard) left_out.emplace_back(name);
-  };
-  reset(spec.cluster.directories, Cluster().directories, "cluster.directories");
-  reset(spec.liveness.core, CoreKind::all, "liveness.core");
-  reset(spec.checks.min_deletions, {}, "checks.min_deletions");
-  reset(spec.checks.min_started_over, {}, "checks.min_started_over");
-  reset(spec.checks.min_compactions, {}, "checks.min_compactions");
-  reset(spec.checks.min_disks_freed, {}, "checks.min_disks_freed");
-  // These two only qualify what is gone now.
-  spec.liveness.min_demanded = 0;
-  spec.spare_last_copy = false;
-
-  std::erase_if(scenario.properties, [&](const Property& property) {
-    if (!is_sampled_in_cluster(property.measure)) return false;
-    left_out.push_back(fmt::format("the property {}", name_of(property.measure)));
-    return true;
-  });
-  return left_out;
-}
 
 std::unique_ptr<Servers> add_real_brokers(Run& run) {
   return add_real_servers(run, {broker_port, controller_port}, [&run](const ServerRoutes& routes) {

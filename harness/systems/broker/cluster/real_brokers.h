@@ -3,16 +3,11 @@
 #pragma once
 
 #include <memory>
-#include <string>
-#include <vector>
 
 #include "harness/run/run.h"
 #include "harness/run/servers.h"
 
 namespace faultline::harness {
-
-/// Implements Hosting::fit_to_real_servers().
-Result<std::vector<std::string>> fit_to_real_brokers(Scenario& scenario);
 
 std::unique_ptr<Servers> add_real_brokers(Run& run);
 

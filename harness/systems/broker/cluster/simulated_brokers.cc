@@ -24,7 +24,7 @@ BrokerHost& SimulatedBrokers::add(std::unique_ptr<BrokerHost> added) {
 }
 
 bool SimulatedBrokers::await_ready() {
-  return run_.wait_until([this] { return all_serve(); },
+  return run_.wait_until([this] { return are_ready(); },
                          after(run_.world.now(), catch_up_bound(run_.scenario)));
 }
 
@@ -51,7 +51,7 @@ void SimulatedBrokers::check() {
   run_.result.metrics.push_back({"broker_starts", "starts of servers", starts()});
 }
 
-bool SimulatedBrokers::all_serve() const {
+bool SimulatedBrokers::are_ready() const {
   return std::ranges::all_of(hosts_, &BrokerHost::serves);
 }
 

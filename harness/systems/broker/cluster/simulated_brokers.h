@@ -32,8 +32,8 @@ class SimulatedBrokers final : public Servers {
 
   const Hosts& hosts() const { return hosts_; }
   std::vector<RunningServer> running() const { return running_servers(hosts_); }
-  bool all_serve() const;
-  std::uint64_t starts() const;
+  bool are_ready() const override;
+  std::uint64_t starts() const override;
   /// Returns why the quorum can elect no leader, whatever the servers do, or an empty string.
   std::string lost_quorum() const;
 

@@ -118,7 +118,7 @@ DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Sc
       diagram.log.offsets = {offset};
 
     const Time found_at = chain.empty() ? diagram.end : Time(chain.back().at);
-    if (spec_of(run.sampled).programs.empty()) {
+    if (!has_applications(run.sampled)) {
       add_coordination(diagram, run.history, finding, found_at);
     } else {
       diagram.transactions = {};  // A program's witness is not part of a history.

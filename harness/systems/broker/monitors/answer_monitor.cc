@@ -96,8 +96,9 @@ void AnswerMonitor::check_steps(const RequestAnswered& answer) {
     const std::int64_t committed = state_.highest_watermarks[log];
     if (end > committed)
       report(answer.api, partition_in(log),
-             say("answered {} from the records of {} below {}, which is committed only below {}",
-                 answer.api, log, Offset{end}, Offset{committed}));
+             say("answered {} from offset {} of {}, which was not committed yet: the high "
+                 "watermark was {}",
+                 answer.api, Offset{end - 1}, log, Offset{committed}));
   }
 }
 

@@ -9,9 +9,14 @@
 
 #include "base/topic_partition.h"
 #include "base/uuid.h"
+#include "broker/protocol/api.h"
 #include "harness/systems/kafka/liveness_failure.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "reports/row.h"
+
+namespace faultline::client {
+class Admin;
+}
 
 namespace faultline::harness {
 
@@ -43,7 +48,7 @@ struct ServedLog {
   bool operator==(const ServedLog&) const = default;
 };
 
-/// No function suspends.
+/// Only refresh() suspends.
 class ClusterView {
  public:
   virtual ~ClusterView() = default;
@@ -52,6 +57,14 @@ class ClusterView {
   virtual bool begin() = 0;
   /// Returns the ids of the servers that have the role.
   virtual std::vector<std::int32_t> ids_of(const Target& target) const = 0;
+  /// Returns whether the brokers list the request, in this version if one is given. Requires:
+  /// begin() has succeeded.
+  virtual bool lists(protocol::ApiKey /*request*/,
+                     std::optional<protocol::Version> /*version*/ = {}) const {
+    return true;
+  }
+  /// Makes stability() current. A view that has to ask the brokers does so through `admin`.
+  virtual void refresh(client::Admin& /*admin*/) {}
   virtual Stability stability() = 0;
   /// Returns what keeps the scenario's partitions from having all of their replicas in sync.
   virtual LivenessFailure not_converged() const = 0;

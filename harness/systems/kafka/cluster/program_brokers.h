@@ -9,13 +9,14 @@
 
 namespace faultline::harness {
 
-inline bool has_program_brokers(const Scenario& scenario) {
-  return spec_of(scenario).cluster.program != ProgramSpec();
-}
+/// Returns whether one of the program's templates has {{word}}.
+bool uses_template(const ProgramSpec& program, std::string_view word);
 
-/// Reports errors in `[cluster.program]`, and the parts of the scenario that need our own broker.
+/// Reports errors in `[cluster.program]` and in the servers beside it, and what the program lacks.
 void check_program_brokers(const Scenario& scenario, Problems& problems);
 
+/// Adds the servers beside the brokers, and the faults and probes of all programs.
+void add_program_brokers(Topology& topology, const Scenario& scenario);
 std::unique_ptr<Servers> add_program_brokers(Run& run);
 
 }  // namespace faultline::harness

@@ -1,13 +1,16 @@
 #include "harness/systems/kafka/scripts/player.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "base/text.h"
 #include "broker/client/admin/admin_users.h"
 #include "broker/client/security.h"
-#include "harness/systems/kafka/scripts/files.h"
 #include "harness/systems/kafka/scripts/messages.h"
 #include "harness/systems/kafka/scripts/rights.h"
+#include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/spec/server_settings.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {
@@ -17,7 +20,6 @@ using client::ClientResult;
 using script::Step;
 using script::Value;
 
-constexpr Duration step_time_max = 3s;
 constexpr Duration step_repeated_after = 25ms;
 // These lists route requests by name. A request that is not listed goes to any broker.
 constexpr std::string_view for_group_coordinator =
@@ -51,19 +53,21 @@ std::string take_option(Value& request, std::string_view option) {
 
 class Player {
  public:
-  Player(Env& env, ConformanceTest& test, std::span<const std::string> named,
+  Player(Env& env, ConformanceTest& test, script::Test script,
          const client::ConnectionConfig& config)
       : env_(env),
         config_(config),
         test_(test),
         state_(test.state),
-        script_(script::Test::sample(kafka_scripts(), named, test.random)),
+        script_(std::move(script)),
         tasks_(env.tasks) {
     for (const std::string& name : broker_names(state_.scenario))
-      brokers_.push_back(server_id(name));
+      brokers_.push_back(state_.id_of(name));
     std::ranges::rotate(brokers_,
                         brokers_.begin() + test.random.between(0, std::ssize(brokers_) - 1));
     script_.variables = {{"name", test.name}, {"now", std::to_string(now_ms())}};
+    script_.variables["small_segment"] =
+        std::to_string(has_program_brokers(state_.scenario) ? kafka_segment_bytes_min : 1024);
     for (std::size_t i = 0; i < std::min<std::size_t>(brokers_.size(), 3); ++i)
       script_.variables[std::array{"first", "second", "third"}[i]] = std::to_string(brokers_[i]);
   }
@@ -77,13 +81,20 @@ class Player {
   enum class Sender : std::uint8_t { super_user, own_user, unauthenticated };
 
   std::int64_t now_ms() const { return to_unix_ms(env_.clock.wall_now()); }
-  Time deadline() const { return after(env_.clock.now(), step_time_max); }
+  // Other brokers have timers of their own, such as that of a follower's next fetch.
+  Duration step_time_max() const { return state_.sees_inside ? 3s : 15s; }
+  Time deadline() const { return after(env_.clock.now(), step_time_max()); }
 
   ClientResult<> perform(const Step& step) {
-    if (step.verb == "requires")
-      return std::ranges::all_of(step.request.items, [this](const Value& one) { return has(one); })
-                 ? ClientResult<>()
-                 : Error(Errc::cancelled);
+    if (step.verb == "requires") {
+      const auto lacked = std::ranges::find_if_not(step.request.items,
+                                                   [this](const Value& one) { return has(one); });
+      if (lacked == step.request.items.end()) return {};
+      const std::string need = (lacked->name.empty() ? "" : lacked->name + "=") + lacked->text;
+      return test_.end_as(TestResult::Outcome::skipped,
+                          "needs " + (need == "secure" ? "logins and ACLs" : need));
+    }
+    if (step.verb == "differs") return skip_difference(step);
     if (step.verb == "wait") {
       TRY(sleep_until(after(env_.clock.now(), step.request.number_of("ms", 0) * 1ms)));
     } else if (step.verb == "volatile" || step.verb == "durable") {
@@ -102,14 +113,32 @@ class Player {
     return {};
   }
 
+  // Our own broker has to pass these steps, but no other one.
+  ClientResult<> skip_difference(const Step& step) {
+    if (!has_program_brokers(state_.scenario)) return {};
+    const bool is_first = test_.result.outcome != TestResult::Outcome::differs;
+    test_.result.outcome = TestResult::Outcome::differs;
+    test_.result.detail += (is_first ? "" : "; ") + step.request.text_of("why");
+    const bool skips_rest = step.request.text_of("steps") == "all";
+    if (skips_rest) return test_.end_as(test_.result.outcome, test_.result.detail);
+    for (std::int64_t left = step.request.number_of("steps", 1); left > 0;) {
+      const std::optional<Step> skipped = TRY(script_.next());
+      if (!skipped) break;
+      if (skipped->verb != "needs" && skipped->verb != "with") --left;
+    }
+    return {};
+  }
+
   // Returns whether the cluster meets one condition of a `requires` step.
   bool has(const Value& condition) const {
     if (condition.text == "secure") return state_.security != nullptr;
     if (condition.name == "brokers") return condition.text == std::to_string(brokers_.size());
     const std::string key = condition.text.substr(0, condition.text.find(':'));
+    const std::string wanted = condition.text.substr(key.size() + 1);
+    if (const auto number = integer_value<std::int64_t>(wanted))
+      return server_number(state_.scenario, key) == *number;
     const auto stated = state_.spec.cluster.config.find(key);
-    return stated != state_.spec.cluster.config.end() &&
-           key + ":" + stated->second.text == condition.text;
+    return stated != state_.spec.cluster.config.end() && stated->second.text == wanted;
   }
 
   // --- rights ---
@@ -162,10 +191,17 @@ class Player {
   // --- one step ---
 
   ClientResult<Stability> await_stability() {
+    const Time give_up =
+        test_.is_alone ? after(env_.clock.now(), state_.scenario.liveness_bound) : no_deadline;
     while (!state_.stopping) {
+      state_.view->refresh(test_.admin);
       const Stability stability = state_.view->stability();
       if (stability.is_settled) return stability;
-      TRY(sleep_until(after(env_.clock.now(), stability.is_healthy ? 2ms : 20ms)));
+      if (env_.clock.now() >= give_up)
+        return Error(Errc::timed_out,
+                     "the brokers did not agree on metadata with all replicas in sync");
+      TRY(sleep_until(
+          after(env_.clock.now(), stability.is_healthy && state_.sees_inside ? 2ms : 20ms)));
     }
     return Error(Errc::cancelled);
   }
@@ -193,6 +229,8 @@ class Player {
 
     const std::string at = take_option(step.request, "at");
     const Result<protocol::Version> version = sample_version(*api, step);
+    if (!version && version.error() == Errc::unsupported)
+      return test_.end_as(TestResult::Outcome::unsupported, version.error().detail);
     if (!version) return Error(Errc::malformed, step.location + ": " + version.error().detail);
     if (instead) step.pattern = *instead;
     note_settings(step);
@@ -208,8 +246,8 @@ class Player {
             (response ? to_string(*response) : to_string(response.error()));
       // After a change of leaders, a follower may still pause because of a failed fetch.
       const Time all_fetch_at = after(before.settled_since, before.fetch_backoff);
-      const bool is_late =
-          !step.is_awaited && env_.clock.now() - std::max(sent, all_fetch_at) > prompt_time();
+      const bool is_late = state_.sees_inside && !step.is_awaited &&
+                           env_.clock.now() - std::max(sent, all_fetch_at) > prompt_time();
       if (response && script_.accepts(step, *response)) {
         state_.run.count(step.is_awaited ? rule_sets::waits : rule_sets::responses);
         if (!is_late || was_disturbed(before)) return {};
@@ -230,8 +268,8 @@ class Player {
       TRY(sleep_until(after(env_.clock.now(), step_repeated_after)));
     }
 
-    if (!was_disturbed(before)) state_.report({script_.refusal(step, test_.node, got)});
-    return Error(Errc::cancelled);
+    if (was_disturbed(before)) return Error(Errc::cancelled);
+    return test_.fail(script_.refusal(step, test_.node, got));
   }
 
   // Samples a version that has all fields of the step and is within the step's option
@@ -247,6 +285,15 @@ class Player {
     TRY(narrow_versions(range, step.request, protocol::request_of(api.key).type));
     TRY(narrow_versions(range, step.pattern, protocol::response_of(api.key).type));
     if (range.low > range.high) return Error(Errc::malformed, "no version has all of these fields");
+
+    const VersionRange wanted = range;
+    while (range.low <= range.high && !state_.view->lists(api.key, range.low)) ++range.low;
+    while (range.low <= range.high && !state_.view->lists(api.key, range.high)) --range.high;
+    if (range.low > range.high)
+      return Error(Errc::unsupported,
+                   state_.view->lists(api.key)
+                       ? fmt::format("{} in version {} to {}", api.name, wanted.low, wanted.high)
+                       : std::string(api.name));
     return static_cast<protocol::Version>(
         test_.random.between(std::int64_t{range.low}, std::int64_t{range.high}));
   }
@@ -310,7 +357,7 @@ class Player {
     if (kept != nullptr && kept->usable()) return kept.get();
 
     client::ConnectionConfig config = config_;
-    config.request_timeout = step_time_max;
+    config.request_timeout = step_time_max();
     // Create the TLS context now, so that copies of the security settings share it.
     if (config_.security != nullptr) TRY(config_.security->tls_context(env_));
     if (sender_ == Sender::own_user) config.security = own_user_;
@@ -320,8 +367,8 @@ class Player {
       config.security = tls_only;
     }
 
-    kept = TRY(client::Connection::open(
-        env_, tasks_, {"broker-" + std::to_string(broker), broker_port}, config, deadline()));
+    kept = TRY(client::Connection::open(env_, tasks_, {state_.node_of(broker), broker_port}, config,
+                                        deadline()));
     return kept.get();
   }
 
@@ -360,9 +407,9 @@ class Player {
 
 }  // namespace
 
-ClientResult<> play_script(Env& env, ConformanceTest& test, std::span<const std::string> named,
+ClientResult<> play_script(Env& env, ConformanceTest& test, script::Test script,
                            const client::ConnectionConfig& config) {
-  return Player(env, test, named, config).run();
+  return Player(env, test, std::move(script), config).run();
 }
 
 }  // namespace faultline::harness

@@ -6,17 +6,14 @@
 // was disturbed meanwhile, the test ends without a verdict instead.
 #pragma once
 
-#include <span>
-#include <string>
-
+#include "harness/script/script.h"
 #include "harness/systems/kafka/workloads/conformance.h"
 
 namespace faultline::harness {
 
-/// Plays one test from the scripts in `named`, on its own connections, which use `config`.
+/// Plays `script` on its own connections, which use `config`.
 /// Suspends.
-client::ClientResult<> play_script(Env& env, ConformanceTest& test,
-                                   std::span<const std::string> named,
+client::ClientResult<> play_script(Env& env, ConformanceTest& test, script::Test script,
                                    const client::ConnectionConfig& config);
 
 }  // namespace faultline::harness

@@ -23,7 +23,7 @@ client::ClusterConfig share_observer_config(const RunState& state) {
 
 void watch_leaders_at(Env& env, RunState& state, const std::string& broker) {
   client::Cluster cluster(env, share_observer_config(state), broker);
-  const std::int32_t id = server_id(broker);
+  const std::int32_t id = state.id_of(broker);
   cluster.add_broker(id, {broker, broker_port});
   protocol::MetadataRequest request;
   request.allow_auto_topic_creation = false;

@@ -144,7 +144,10 @@ Duration drain_timeout(const Scenario& scenario, const ShareGroup& spec) {
   const ClientTimes times = times_of(scenario, spec);
   const Duration assignment = std::min<Duration>(
       1ms * server_range(scenario, "group.share.assignment.interval.ms").high, 10min);
-  return times.session + assignment + times.heartbeat + times.request +
+  // Kafka assigns a partition only once its state exists. If a fault interrupts the creation, it
+  // tries again after group.share.initialize.retry.interval.ms.
+  const Duration initialization = has_program_brokers(scenario) ? 30s : 0s;
+  return initialization + times.session + assignment + times.heartbeat + times.request +
          2 * lock_duration_of(scenario, spec) + 10s;
 }
 

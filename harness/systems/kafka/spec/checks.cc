@@ -63,7 +63,9 @@ class SpecChecker {
  private:
   // Such a scenario is valid, but its runs will most likely test nothing.
   void note_lack_of_writes() {
-    if (!spec_.programs.empty()) return;
+    // A file with only [cluster.program] is for --cluster.
+    if (has_applications(scenario_) || (has_program_brokers(scenario_) && spec_.topics.empty()))
+      return;
     if (spec_.producers.empty() && spec_.admins.empty())
       problems_.note("", "there is no [[producer]], so no record is written under faults");
     for (std::size_t i = 0; i < spec_.topics.size(); ++i) {
@@ -163,7 +165,8 @@ class SpecChecker {
       const std::vector<AdminAction>& actions = spec_.admins[i].actions;
       const std::string path = item_path("admin", i) + ".actions";
       if (actions.empty()) problems_.add(path, "expected at least one action");
-      if (is_like_kafka(scenario_) && has_conformance_tests(spec_.admins[i]))
+      if (is_like_kafka(scenario_) && !has_program_brokers(scenario_) &&
+          has_conformance_tests(spec_.admins[i]))
         problems_.add(path, "conformance tests need the short timeouts of like = \"faultline\"");
 
       if (std::ranges::count(actions, AdminAction::play_script) > 0 ||
@@ -193,7 +196,7 @@ class SpecChecker {
     } else if (cluster.brokers.low < 2 && !cluster.dedicated_controllers.low) {
       problems_.add("cluster.secure",
                     "this setting needs two brokers or more, or dedicated controllers");
-    } else if (!spec_.programs.empty()) {
+    } else if (has_applications(scenario_)) {
       problems_.add("cluster.secure",
                     "the requests of a [[program]] have to be readable, so give it tls = true or "
                     "login = true instead");
@@ -203,7 +206,7 @@ class SpecChecker {
   void check_cluster() {
     if (!shape_is_known_) return;
     const Cluster& cluster = spec_.cluster;
-    const bool needs_brokers = spec_.programs.empty() || !spec_.topics.empty() ||
+    const bool needs_brokers = !has_applications(scenario_) || !spec_.topics.empty() ||
                                cluster.brokers.high > 0 || cluster.dedicated_controllers.high;
     if (cluster.brokers.low == 0 && needs_brokers)
       problems_.add("cluster.brokers",
@@ -341,7 +344,7 @@ class SpecChecker {
 
 void KafkaSystem::check(const Scenario& scenario, Problems& problems) const {
   SpecChecker(*this, scenario, problems).run();
-  if (!spec_of(scenario).programs.empty() && scenario.system == this)
+  if (has_applications(scenario) && scenario.system == this)
     problems.add("program",
                  "only a `faultline` with `app` runs applications. " + std::string(how_to_get_app));
 }

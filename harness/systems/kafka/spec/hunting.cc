@@ -71,7 +71,7 @@ void KafkaSystem::vary_workload(const Scenario& profile, Scenario& sampled,
                                 RandomStream& random) const {
   const KafkaSpec& original = spec_of(profile);
   KafkaSpec& spec = spec_of(sampled);
-  if (!spec.programs.empty()) return;
+  if (has_applications(sampled)) return;
   for (Producer& client : spec.producers)
     client.every = varied_pauses(original_of(client, original.producers).every, 1, random);
   for (Consumer& client : spec.consumers)
@@ -111,6 +111,10 @@ void KafkaSystem::add_usual_faults(Scenario& scenario) const {
       scenario.chaos.families.emplace(name, family);
   }
 
+  drop_bounds_on_times(scenario);
+}
+
+void drop_bounds_on_times(Scenario& scenario) {
   KafkaSpec& spec = spec_of(scenario);
   spec.liveness.write_stall.reset();
   spec.checks.produce_p99.reset();

@@ -219,6 +219,7 @@ static void describe(Fields& fields, Admin& admin) {
   fields.add("every", admin.every, fixed);
   fields.add("actions", admin.actions);
   fields.add("scripts", admin.scripts, fixed);
+  fields.add("once", admin.once, fixed);
 }
 
 static void describe(Fields& fields, TimedAction& action) {

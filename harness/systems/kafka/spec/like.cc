@@ -184,7 +184,7 @@ class ShortenedTimeouts {
 
  private:
   void add_server_timeout(std::string_view key, std::int64_t in_kafka) {
-    const bool has_groups = !groups_of(scenario_).empty() || !spec_.programs.empty();
+    const bool has_groups = !groups_of(scenario_).empty() || has_applications(scenario_);
     if (key.starts_with("log.") || (key.starts_with("group.") && !has_groups)) return;
     if (const auto knob = spec_.knobs.find(key); knob != spec_.knobs.end())
       return found_.push_back(fmt::format("{} (sampled)", key));
@@ -225,6 +225,9 @@ std::string_view product_of(Like like) {
 
 std::span<const ServerDefault> server_defaults(const Scenario& scenario) {
   if (is_like_kafka(scenario)) return kafka_servers;
+  // A program that cannot be given shorter timeouts has Kafka's. The last entry is no timeout.
+  if (has_program_brokers(scenario) && !uses_template(spec_of(scenario).cluster.program, "config"))
+    return std::span(kafka_servers).first(kafka_servers.size() - 1);
   return std::span(quick_servers)
       .first(is_cluster(scenario) ? quick_servers.size() : defaults_of_sole_broker);
 }

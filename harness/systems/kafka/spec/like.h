@@ -19,8 +19,10 @@ namespace faultline::harness {
 /// Kafka 4 refuses a record that is an hour ahead (KIP-1030). A program's clock jumps by more than
 /// that whenever `app` skips time.
 inline bool limits_future_timestamps(const Scenario& scenario) {
-  return spec_of(scenario).like == Like::kafka_4 && spec_of(scenario).programs.empty();
+  return spec_of(scenario).like == Like::kafka_4 && !has_applications(scenario);
 }
+
+inline constexpr std::int64_t kafka_segment_bytes_min = 1 << 20;  // Since Kafka 4 (KIP-1030).
 
 inline bool is_like_kafka(const Scenario& scenario) {
   return spec_of(scenario).like != Like::faultline;

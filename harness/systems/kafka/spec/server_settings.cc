@@ -120,8 +120,15 @@ bool restores_preferred_leaders(const Scenario& scenario) {
 }
 
 std::vector<std::string> settings_foreign_to_tests(const Scenario& scenario) {
+  // These are the settings with which our own broker passes the tests.
+  Scenario plain = scenario;
+  spec_of(plain).like = Like::faultline;
+  spec_of(plain).cluster.config.clear();
+  const ConfigMap usual = server_settings(plain);
+
   std::vector<std::string> keys;
   for (const auto& [key, value] : spec_of(scenario).cluster.config) {
+    if (const auto same = usual.find(key); same != usual.end() && same->second == value) continue;
     if (broker_key_has_effect(key).value_or(false) &&
         std::ranges::count(settings_of_tests, key) == 0)
       keys.push_back(key);

@@ -48,21 +48,23 @@ bool check_server_setting(const Scenario& scenario, const std::string& path, con
                              decided_by));
     return false;
   }
+  // Only its own start can tell which settings a program has.
+  if (has_program_brokers(scenario)) return true;
   const bool has_no_effect = is_ignored_setting(key) || broker_key_has_effect(key) == false;
-  if (has_no_effect && !has_program_brokers(scenario))
-    problems.note(path, key + " is a setting of Kafka that has no effect here");
+  if (has_no_effect) problems.note(path, key + " is a setting of Kafka that has no effect here");
   BrokerConfig config;
   return told(problems, path, apply_server_setting(config, key, value));
 }
 
-void check_topic_setting(const std::string& path, const std::string& key, const std::string& value,
-                         Problems& problems) {
+void check_topic_setting(const Scenario& scenario, const std::string& path, const std::string& key,
+                         const std::string& value, Problems& problems) {
+  if (has_program_brokers(scenario) && topic_config_table().find(key) == nullptr) return;
   const auto alias = std::ranges::find(topic_default_keys(), key, &TopicDefaultKey::broker_key);
   const ConfigKey<TopicConfig>* known = topic_config_table().find(key);
   if (known == nullptr && alias != topic_default_keys().end())
     return problems.add(path, fmt::format("{} is a setting of brokers; that of a topic is '{}'",
                                           key, alias->topic_key));
-  if (known != nullptr && !known->has_effect)
+  if (known != nullptr && !known->has_effect && !has_program_brokers(scenario))
     problems.note(path, key + " is a setting of Kafka that has no effect here");
   TopicConfig config;
   told(problems, path, topic_config_table().set(config, key, value));
@@ -266,10 +268,10 @@ void check_new_settings(const Scenario& scenario, const std::string& path,
   for (const auto& [key, value] : action.config) {
     const std::string at = path + ".config." + quote_key(key);
     if (!action.topic.empty()) {
-      check_topic_setting(at, key, value.text, problems);
+      check_topic_setting(scenario, at, key, value.text, problems);
     } else if (check_server_setting(scenario, at, key, value.text, problems)) {
       const ConfigKey<BrokerConfig>* known = broker_config_table().find(key);
-      if (known != nullptr && !known->is_dynamic)
+      if (known != nullptr && !known->is_dynamic && !has_program_brokers(scenario))
         problems.add(at, "a running broker cannot change this: see cluster.first_config");
     }
   }
@@ -322,8 +324,8 @@ void check_settings(const KafkaSystem& system, const Scenario& scenario, bool sh
   }
   for (std::size_t i = 0; i < spec.topics.size(); ++i) {
     for (const auto& [key, value] : spec.topics[i].config)
-      check_topic_setting(item_path("topic", i) + ".config." + quote_key(key), key, value.text,
-                          problems);
+      check_topic_setting(scenario, item_path("topic", i) + ".config." + quote_key(key), key,
+                          value.text, problems);
   }
 
   // Each variant is checked only while all is well, so that one mistake gets one message.

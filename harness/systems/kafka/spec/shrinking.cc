@@ -205,7 +205,7 @@ bool KafkaSystem::may_shrink_to(const Scenario& smaller, const Scenario& scenari
   const KafkaSpec& small = spec_of(smaller);
   const KafkaSpec& large = spec_of(scenario);
   // Any different setup of a program would need its own baseline.
-  if (!large.programs.empty())
+  if (has_applications(scenario))
     return small.programs == large.programs && small.topics == large.topics &&
            small.cluster == large.cluster;
 
@@ -236,7 +236,7 @@ void KafkaSystem::drop_requirements(Scenario& scenario) const {
 
 std::vector<std::string> KafkaSystem::needs(const Scenario& scenario) const {
   std::vector<std::string> needs;
-  if (!spec_of(scenario).programs.empty()) return needs;
+  if (has_applications(scenario)) return needs;
 
   for (const TimedAction& action : spec_of(scenario).actions)
     needs.push_back(

@@ -30,6 +30,13 @@ std::int64_t voter_count(const Cluster& cluster) {
 
 }  // namespace
 
+bool has_applications(const Scenario& scenario) {
+  const auto is_server = [](const Program& one) { return one.role() == Role::server; };
+  const std::vector<Program>& programs = spec_of(scenario).programs;
+  return !programs.empty() &&
+         !(has_program_brokers(scenario) && std::ranges::all_of(programs, is_server));
+}
+
 bool any_admin_does(const Scenario& scenario, AdminAction action) {
   const auto lists_it = [&](const Admin& one) {
     return std::ranges::count(one.actions, action) > 0;

@@ -139,6 +139,9 @@ struct Admin {
   Range<Duration> every{200ms, 2s};
   std::vector<AdminAction> actions{AdminAction::create_topic, AdminAction::delete_topic};
   std::vector<std::string> scripts{};  // The scripts that play_script uses.
+  /// Whether it performs each action and each test of its scripts once, in order. The workload ends
+  /// with the last one.
+  bool once = false;
 
   bool operator==(const Admin&) const = default;
 };
@@ -256,6 +259,13 @@ EnumNames<CoreKind> names_of(CoreKind);
 /// Requires: the scenario's system is Kafka.
 inline KafkaSpec& spec_of(Scenario& scenario) { return scenario.spec.as<KafkaSpec>(); }
 inline const KafkaSpec& spec_of(const Scenario& scenario) { return scenario.spec.as<KafkaSpec>(); }
+
+inline bool has_program_brokers(const Scenario& scenario) {
+  return spec_of(scenario).cluster.program != ProgramSpec();
+}
+/// Returns whether the [[program]] tables are a test of `faultline app`. Otherwise they are servers
+/// that stand beside the brokers of [cluster.program], such as an object store.
+bool has_applications(const Scenario& scenario);
 
 /// Returns whether any admin of the scenario has `action` among its actions, or an [[action]] does
 /// the same.

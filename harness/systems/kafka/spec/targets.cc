@@ -39,14 +39,15 @@ bool endangers_data(const Scenario& scenario, FaultKind kind, const FaultParamet
   return !target || target->kind != Target::Kind::replaceable_broker;
 }
 
+bool may_lose_unsynced(FaultKind kind) {
+  const bool is_of_disk = kind >= FaultKind::sync_error && kind <= FaultKind::lying_flush;
+  const bool only_delays = kind == FaultKind::slow_disk || kind == FaultKind::disk_stall;
+  return kind == FaultKind::power_loss || destroys_data(kind) || (is_of_disk && !only_delays);
+}
+
 bool may_lose_unsynced(const Scenario& scenario) {
-  const auto may_lose = [](FaultKind kind) {
-    const bool is_of_disk = kind >= FaultKind::sync_error && kind <= FaultKind::lying_flush;
-    const bool only_delays = kind == FaultKind::slow_disk || kind == FaultKind::disk_stall;
-    return kind == FaultKind::power_loss || kind == FaultKind::wipe || is_of_operator(kind) ||
-           (is_of_disk && !only_delays);
-  };
-  return std::ranges::any_of(scenario.faults, may_lose, &FaultSpec::kind);
+  return std::ranges::any_of(scenario.faults,
+                             [](const FaultSpec& fault) { return may_lose_unsynced(fault.kind); });
 }
 
 bool disks_keep_promises(const Scenario& scenario) {

@@ -50,6 +50,7 @@ bool endangers_data(const Scenario& scenario, FaultKind kind, const FaultParamet
 /// Returns whether a fault of the scenario can take what a process has written and not synced. A
 /// kill cannot, because the page cache outlives the process.
 bool may_lose_unsynced(const Scenario& scenario);
+bool may_lose_unsynced(FaultKind kind);
 
 /// Returns true if no fault destroys durable data, so that committed records stay committed. In a
 /// cluster, the other brokers know that a wiped broker is a new member. If the only broker is

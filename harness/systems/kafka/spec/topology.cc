@@ -2,6 +2,7 @@
 // target, and the servers' files.
 #include <algorithm>
 
+#include "harness/systems/kafka/cluster/capabilities.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/cluster/protocol_view.h"
 #include "harness/systems/kafka/shares/share_load.h"
@@ -54,13 +55,9 @@ std::string why_no_replica(const Scenario& scenario, std::string_view name, bool
 /// Returns why no node can have this role in the scenario, or an empty string if a node can.
 std::string why_vacant(const Scenario& scenario, Target::Kind kind, std::string_view name) {
   std::vector<std::string> keys;
-  const bool is_replica = kind == Target::Kind::leader || kind == Target::Kind::follower ||
-                          kind == Target::Kind::followers;
-  if (has_program_brokers(scenario) && !is_replica)
-    return "the brokers are a program, so only leaders and followers are known";
-  if (scenario.real &&
+  if ((scenario.real || has_program_brokers(scenario)) &&
       (kind == Target::Kind::next_controller || kind == Target::Kind::replaceable_broker))
-    return "only the simulator knows who has this role";
+    return Lack{"", Capability::memory, nullptr}.text();
 
   switch (kind) {
     case Target::Kind::leader: return why_no_replica(scenario, name, false);
@@ -122,6 +119,8 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
       topology.sets.push_back({rack, {}, /*means_all=*/true, /*is_one_location=*/true});
     std::ranges::find(topology.sets, rack, &NodeSet::word)->nodes.push_back(server);
   }
+
+  if (has_program_brokers(scenario)) add_program_brokers(topology, scenario);
 
   for (const auto& [word, kind] : target_words) {
     const bool is_next = kind == Target::Kind::next_controller;

@@ -6,7 +6,9 @@
 #include "broker/client/admin/admin.h"
 #include "broker/protocol/messages/elect_leaders.h"
 #include "harness/run/client_pause.h"
+#include "harness/systems/kafka/scripts/files.h"
 #include "harness/systems/kafka/scripts/player.h"
+#include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/workloads/access_load.h"
 #include "harness/systems/kafka/workloads/conformance.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
@@ -46,22 +48,43 @@ class AdminLoad {
     for (const auto& [topic, id] : state_.remade.unfinished(node_))
       remake_topic(env_, state_, admin_, node_, topic, id);
     undo_script();
+    if (state_.finished_admins.contains(node_)) return;
+    if (spec_.once) return act_once();
     while (!state_.stopping) {
       const Duration wait =
           within_run(state_.run, pauses_.between(spec_.every.low, spec_.every.high));
       if (!sleep_until(after(env_.clock.now(), wait)) || state_.stopping) return;
       const AdminAction action = actions_.pick(std::span<const AdminAction>(spec_.actions));
-      const Outcome outcome = act(action);
-      AdminTally& tally = state_.admin_actions[{spec_.name, action}];
-      tally.done += outcome ? 1 : 0;
-      if (outcome) continue;
-      state_.check_error(node_, outcome.error());
-      tally.last_error = to_string(outcome.error());
+      count(action, act(action));
     }
   }
 
  private:
   using Outcome = client::ClientResult<>;
+
+  void count(AdminAction action, const Outcome& outcome) {
+    AdminTally& tally = state_.admin_actions[{spec_.name, action}];
+    tally.done += outcome ? 1 : 0;
+    if (outcome) return;
+    state_.check_error(node_, outcome.error());
+    tally.last_error = to_string(outcome.error());
+  }
+
+  void act_once() {
+    for (const AdminAction action : spec_.actions) {
+      if (state_.stopping) break;
+      if (action != AdminAction::play_script) {
+        count(action, act(action));
+        continue;
+      }
+      for (const script::Test& script : script::Test::all(kafka_scripts(), spec_.scripts)) {
+        if (!state_.stopping) count(action, play(script));
+      }
+    }
+    if (state_.stopping)
+      state_.on_test({"the remaining tests", TestResult::Outcome::undecided, "the time was over"});
+    state_.finished_admins.insert(node_);
+  }
 
   Time deadline() const { return topics_.deadline(); }
   std::string sample_topic() {
@@ -95,27 +118,51 @@ class AdminLoad {
         return topics_.elect_leader(sample_partition(), protocol::ElectionType::preferred);
       case AdminAction::change_voters: return change_voters();
       case AdminAction::recreate_topic: return topics_.recreate_topic(sample_partition().topic);
-      case AdminAction::test_classic_group: return test(test_classic_group);
-      case AdminAction::test_consumer_group: return test(test_consumer_group);
-      case AdminAction::test_offsets: return test(test_offsets);
-      case AdminAction::test_transaction: return test(test_transaction);
-      case AdminAction::test_cleanup: return test(test_cleanup);
-      case AdminAction::test_topic: return test(test_topic);
+      case AdminAction::test_classic_group: return test(name_of(action), test_classic_group);
+      case AdminAction::test_consumer_group: return test(name_of(action), test_consumer_group);
+      case AdminAction::test_offsets: return test(name_of(action), test_offsets);
+      case AdminAction::test_transaction: return test(name_of(action), test_transaction);
+      case AdminAction::test_cleanup: return test(name_of(action), test_cleanup);
+      case AdminAction::test_topic: return test(name_of(action), test_topic);
       case AdminAction::play_script: break;
     }
-    return test([this](ConformanceTest& one) {
-      return play_script(env_, one, spec_.scripts, topics_.config.connection);
+    return play(script::Test::sample(kafka_scripts(), spec_.scripts, actions_));
+  }
+
+  Outcome play(const script::Test& script) {
+    return test(std::string(script.file()) + ": " + script.name, [&](ConformanceTest& one) {
+      return play_script(env_, one, script, topics_.config.connection);
     });
   }
 
-  Outcome test(const std::function<Outcome(ConformanceTest&)>& steps) {
+  void publish(const ConformanceTest& one, const Outcome& outcome) {
+    using enum TestResult::Outcome;
+    TestResult result = one.result;
+    if (!outcome && !one.has_ended()) {
+      result.outcome = is_unlisted(outcome.error()) ? unsupported : undecided;
+      result.detail = to_string(outcome.error());
+      if (result.outcome == unsupported)
+        result.detail =
+            outcome.error().transport.detail.substr(0, outcome.error().transport.detail.find(':'));
+    }
+    state_.on_test(result);
+  }
+
+  Outcome test(std::string_view name, const std::function<Outcome(ConformanceTest&)>& steps,
+               int attempts_left = 2) {
     ConformanceTest one(env_, state_, node_, admin_, actions_);
+    one.result.name = name;
+    one.is_alone = spec_.once;
     Outcome outcome = steps(one);
+    // A coordinator that is still loading, for example, says nothing about the test.
+    const bool is_repeated = spec_.once && attempts_left > 0 && !outcome && !one.has_ended() &&
+                             !outcome.error().is_transport() && outcome.error().retriable();
+    if (spec_.once && !is_repeated) publish(one, outcome);
     // A script that runs to its end removes its settings itself.
     if (outcome) state_.settings_of_scripts.erase(node_);
     undo_script();
     one.clean_up();
-    return outcome;
+    return is_repeated ? test(name, steps, attempts_left - 1) : outcome;
   }
 
   // A throttle of one byte a second, for example, would make the next test fail.
@@ -142,7 +189,8 @@ class AdminLoad {
 
   Outcome alter_config() {
     const std::string topic = sample_partition().topic;
-    const std::int64_t bytes = actions_.between(segment_bytes_min, segment_bytes_max);
+    const std::int64_t bytes = actions_.between(segment_bytes_min, segment_bytes_max) +
+                               (has_program_brokers(state_.scenario) ? kafka_segment_bytes_min : 0);
     const std::int64_t minimum = actions_.between(1, min_insync_max);
     std::vector<client::ConfigChange> changes{
         {.name = "segment.bytes", .value = std::to_string(bytes)}};
@@ -159,7 +207,7 @@ class AdminLoad {
     const TopicPartition partition = sample_partition();
     std::vector<std::int32_t> brokers;
     for (const std::string& name : broker_names(state_.scenario))
-      brokers.push_back(server_id(name));
+      brokers.push_back(state_.id_of(name));
     const auto topic = std::find_if(state_.spec.topics.begin(), state_.spec.topics.end(),
                                     [&](const Topic& one) { return one.name == partition.topic; });
     const auto wanted = static_cast<std::size_t>(replication_of(state_.scenario, *topic));
@@ -188,7 +236,7 @@ class AdminLoad {
     });
     for (const client::QuorumReplica& observer : quorum->observers) {
       const auto name = std::find_if(names.begin(), names.end(), [&](const auto& one) {
-        return server_id(one) == observer.id;
+        return state_.id_of(one) == observer.id;
       });
       if (name == names.end()) continue;
       const auto voter =

@@ -58,14 +58,26 @@ ClientResult<> ConformanceTest::pause(Duration at_most) {
   return {};
 }
 
+ClientResult<> ConformanceTest::end_as(TestResult::Outcome outcome, std::string detail) {
+  has_ended_ = true;
+  result.outcome = outcome;
+  result.detail = std::move(detail);
+  return Error(Errc::cancelled);
+}
+
+ClientResult<> ConformanceTest::fail(checkers::Finding finding) {
+  std::string text = to_text(finding.sentence);
+  state.report({std::move(finding)});
+  return end_as(TestResult::Outcome::failed, std::move(text));
+}
+
 ClientResult<> ConformanceTest::expect(bool holds, std::string_view variant,
                                        std::string_view what) {
   state.run.count(rule_sets::responses);
   if (holds) return {};
-  state.report({{.anomaly = std::string(checkers::anomaly::wrong_response),
-                 .sentence = checkers::say("in {}, {} expected that {}", name, node, what),
-                 .variant = std::string(variant)}});
-  return Error(Errc::cancelled);
+  return fail({.anomaly = std::string(checkers::anomaly::wrong_response),
+               .sentence = checkers::say("in {}, {} expected that {}", name, node, what),
+               .variant = std::string(variant)});
 }
 
 ClientResult<> ConformanceTest::expect_error(const ClientResult<>& outcome,
@@ -81,6 +93,7 @@ ClientResult<> ConformanceTest::expect_error(const ClientResult<>& outcome,
 ClientResult<> ConformanceTest::eventually(
     std::string_view variant, std::string_view what,
     const std::function<ClientResult<bool>()>& has_happened) {
+  const Duration within = state.sees_inside ? promised_within : state.scenario.liveness_bound;
   for (Time give_up = no_deadline; env_.clock.now() < give_up;) {
     const ClientResult<bool> response = has_happened();
     if (!response && !response.error().retriable()) return response.error();
@@ -88,18 +101,16 @@ ClientResult<> ConformanceTest::eventually(
       state.run.count(rule_sets::waits);
       return {};
     }
-    if (state.stopping) give_up = std::min(give_up, after(env_.clock.now(), promised_within));
+    if (state.stopping || is_alone) give_up = std::min(give_up, after(env_.clock.now(), within));
     TRY(sleep_until(after(env_.clock.now(), conformance_poll_interval)));
   }
 
-  if (!steps_clocks(state.scenario)) {
-    state.report({{.anomaly = std::string(checkers::anomaly::never_happened),
-                   .sentence = checkers::say(
-                       "in {}, {} expected that {}; that had not happened {} s after the healing",
-                       name, node, what, promised_within / 1s),
-                   .variant = std::string(variant)}});
-  }
-  return Error(Errc::cancelled);
+  if (steps_clocks(state.scenario)) return Error(Errc::cancelled);
+  return fail({.anomaly = std::string(checkers::anomaly::never_happened),
+               .sentence = checkers::say(
+                   "in {}, {} expected that {}; that had not happened {}", name, node, what,
+                   std::to_string(within / 1s) + (is_alone ? " s later" : " s after the healing")),
+               .variant = std::string(variant)});
 }
 
 ClientResult<> ConformanceTest::create_topic(std::int32_t partitions,

@@ -41,6 +41,10 @@ class ConformanceTest {
   client::CallOptions soon() const;
   Step<> pause(Duration at_most);
 
+  /// These two end the test with that result. fail() also reports the finding.
+  Step<> end_as(TestResult::Outcome outcome, std::string detail);
+  Step<> fail(checkers::Finding finding);
+
   /// `variant` is a stable id. `what` completes the phrase "expected that".
   Step<> expect(bool holds, std::string_view variant, std::string_view what);
   /// `outcome` must be one of `codes`. A transient error ends the test without a verdict.
@@ -89,8 +93,12 @@ class ConformanceTest {
   const std::string name;  // The name of the test's group, transactional id and topic.
   const TopicPartition partition;
   const std::string& node;
+  bool is_alone = false;  // It is one of a series, so no wait may last until the faults have ended.
+  TestResult result;
+  bool has_ended() const { return has_ended_; }  // Whether end_as() was called.
 
  private:
+  bool has_ended_ = false;
   Step<> expect_error(const Step<>& outcome, std::initializer_list<protocol::ErrorCode> codes,
                       std::string_view variant, std::string_view what);
 

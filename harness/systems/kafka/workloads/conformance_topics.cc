@@ -49,19 +49,30 @@ ClientResult<> test_compaction(ConformanceTest& test) {
                             {"max.compaction.lag.ms", "100"},
                             {"delete.retention.ms", "200"}}));
   const std::int64_t end = TRY(write_keys(test, "abcaBdcDz"));
+  // Kafka never compacts its active segment, and begins another only when it appends.
+  const auto is_compacted = [&](const std::string& keys) {
+    if (!has_program_brokers(test.state.scenario)) return keys == "acz";
+    static_cast<void>(test.write("z", "."));
+    return keys.starts_with("acz") && keys.find_first_not_of('z', 2) == std::string::npos;
+  };
   return await_keys(test, end, "compaction",
                     "compaction leaves the last record of each key, and no tombstone", "acz",
-                    [](const std::string& keys) { return keys == "acz"; });
+                    is_compacted);
+}
+
+// Kafka has no segments of less than 1 MiB, so the sizes of a test are in KiB there.
+std::size_t size_for(const ConformanceTest& test, std::size_t size) {
+  return has_program_brokers(test.state.scenario) ? size * 1024 : size;
 }
 
 // Tests the settings that postpone compaction.
 ClientResult<> test_compaction_waits(ConformanceTest& test) {
   const bool keeps_all = test.random.chance({1, 2});
   TRY(test.create_topic(1, {{"cleanup.policy", "compact"},
-                            {"segment.bytes", "1024"},
+                            {"segment.bytes", std::to_string(size_for(test, 1024))},
                             {"min.cleanable.dirty.ratio", "0.01"},
                             {"min.compaction.lag.ms", keeps_all ? "3600000" : "0"}}));
-  const std::int64_t end = TRY(write_keys(test, "abaBcyz", 700));
+  const std::int64_t end = TRY(write_keys(test, "abaBcyz", size_for(test, 700)));
   if (keeps_all) TRY(test.pause(2s));
   return await_keys(test, end, "compaction-lag", "dirty segments are compacted",
                     keeps_all ? "ababcyz" : "abcyz",
@@ -69,9 +80,10 @@ ClientResult<> test_compaction_waits(ConformanceTest& test) {
 }
 
 ClientResult<> test_retention_by_size(ConformanceTest& test) {
-  TRY(test.create_topic(1, {{"segment.bytes", "1024"}, {"retention.bytes", "2000"}}));
+  TRY(test.create_topic(1, {{"segment.bytes", std::to_string(size_for(test, 1024))},
+                            {"retention.bytes", std::to_string(size_for(test, 2000))}}));
   // Each record gets its own segment, and retention keeps three segments.
-  const std::int64_t end = TRY(write_keys(test, "abcdefg", 700));
+  const std::int64_t end = TRY(write_keys(test, "abcdefg", size_for(test, 700)));
   return await_keys(test, end, "retention-bytes",
                     "retention deletes the segments beyond retention.bytes", "efg",
                     [](const std::string& keys) { return keys == "efg"; });
@@ -89,7 +101,7 @@ class TopicTest {
  public:
   explicit TopicTest(ConformanceTest& test) : test_(test), admin_(test.admin), groups_(test.admin) {
     for (const std::string& name : broker_names(test.state.scenario))
-      brokers_.push_back(server_id(name));
+      brokers_.push_back(test.state.id_of(name));
   }
 
   ClientResult<> run() {

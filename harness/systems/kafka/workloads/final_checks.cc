@@ -71,7 +71,8 @@ ClientResult<> FinalChecks::ask(const TopicPartition& partition, const Records& 
 
   TRY(ask_by_time(partition, records));
   TRY(ask_for_epochs(partition, records));
-  read_from_followers(partition, records);
+  // Other brokers get the comparison of replicas, which reads all of each log.
+  if (state_.sees_inside) read_from_followers(partition, records);
   return {};
 }
 
@@ -116,6 +117,8 @@ ClientResult<> FinalChecks::ask_for_epochs(const TopicPartition& partition,
                                            const Records& records) {
   std::map<std::int32_t, std::int64_t> ends;
   for (const ConsumerRecord& record : records) ends[record.leader_epoch] = record.offset + 1;
+
+  ends.erase(-1);  // A broker without leader epochs writes that.
 
   const client::Leader leader = TRY(cluster_.leader(partition, soon()));
   for (const auto& [epoch, end] : ends) {

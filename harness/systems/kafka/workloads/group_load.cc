@@ -40,7 +40,9 @@ class GroupLoad {
     if (!records.empty()) work_on(records);
     const bool is_due = mode_ == CommitMode::after && clock_.now() >= next_commit_;
     if (member_.consumer().owned().empty() || (!is_due && !member_.can_pay())) return;
-    const bool checks = checks_.chance(checked_commits) && !is_like_kafka(state_.scenario);
+    // A simulated Kafka shows what its usual clients see, and those do not read their commits back.
+    const bool checks =
+        checks_.chance(checked_commits) && !(is_like_kafka(state_.scenario) && state_.sees_inside);
     if (checks) static_cast<void>(member_.fetch_offsets(member_.consumer().owned()));
     commit();
   }

@@ -6,6 +6,7 @@
 #include "harness/run/client_pause.h"
 #include "harness/systems/kafka/spec/server_settings.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
+#include "harness/systems/kafka/workloads/listed_requests.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {
@@ -208,7 +209,8 @@ client::GroupConfig Member::sample_config() {
         spec_.library == ClientLibrary::java ? follows_no_new_leader : ends_session;
   }
 
-  const GroupProtocol sampled = stays_.pick(std::span<const GroupProtocol>(spec_.protocols));
+  const GroupProtocol sampled =
+      stays_.pick(std::span<const GroupProtocol>(listed_protocols(state_, spec_)));
   // Both enums list their values in the same order.
   config.protocol = static_cast<client::GroupProtocol>(sampled);
 

@@ -9,6 +9,7 @@
 #include "broker/client/admin/admin.h"
 #include "broker/client/consumer/consumer.h"
 #include "broker/client/producer/producer.h"
+#include "harness/programs/program_node.h"
 #include "harness/run/run.h"
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
@@ -43,7 +44,8 @@ class FinalReader {
         consumer_(env, consumer_config(state), "final"),
         producer_(env, producer_config(state), "final"),
         final_checks_(env, state) {
-    state.idempotent_processes.push_back(process_);
+    if (state.view->lists(protocol::ApiKey::init_producer_id))
+      state.idempotent_processes.push_back(process_);
     state.name_sender(number, client);
   }
 
@@ -88,6 +90,7 @@ class FinalReader {
     config.cluster = state.cluster_config("final-reader", state.own_timeout());
     config.delivery_timeout = state.attempt_timeout();
     config.block_max = state.attempt_timeout();
+    if (!state.view->lists(protocol::ApiKey::init_producer_id)) config.idempotence = false;
     return config;
   }
 
@@ -240,7 +243,7 @@ class FinalReader {
     // change the brokers' responses.
     if (stepped_over || !state_.stopping) return true;
     const client::ClientResult<> asked = final_checks_.ask(partition, records);
-    return asked ? true : failed(asked.error());
+    return asked || is_unlisted(asked.error()) || failed(asked.error());
   }
 
   // Checks that the topic has the setting that was confirmed last. A stale value is tolerated until
@@ -248,7 +251,7 @@ class FinalReader {
   bool check_setting(const std::string& topic, const std::string& key, Time give_up) {
     const auto entries = admin_.describe_configs({client::ResourceType::topic, topic},
                                                  after(env_.clock.now(), state_.attempt_timeout()));
-    if (!entries) return failed(entries.error());
+    if (!entries) return is_unlisted(entries.error()) || failed(entries.error());
 
     const auto entry = std::ranges::find(*entries, key, &client::ConfigEntry::name);
     const std::string value = entry == entries->end() ? "" : entry->value.value_or("");
@@ -307,7 +310,7 @@ bool retry_until_done(Env& env, RunState& state, const AdminRequest& wish, Ask a
     state.check_error(wish.node, response.error());
     if (!response.error().retriable() && response.error().code != wish.transient_error) {
       // Before any fault, a limit of the brokers has refused what the scenario asks for.
-      if (!state.run.has_begun() && state.spec.programs.empty() &&
+      if (!state.run.has_begun() && !has_applications(state.scenario) &&
           response.error().code != protocol::ErrorCode::unknown_server_error) {
         state.set_up_refusal =
             "the cluster refuses to " + wish.what + ": " + to_string(response.error());
@@ -356,10 +359,43 @@ void grow_topic(Env& env, RunState& state, client::Admin& admin, const Topic& to
   });
 }
 
+// A sole broker may advertise anything that leads to it.
+void note_ids(RunState& state, const client::Metadata& told) {
+  const NodeNames brokers = broker_names(state.scenario);
+  for (const auto& [id, endpoint] : told.brokers) {
+    for (std::size_t i = 0; i < brokers.size(); ++i) {
+      if (endpoint.host == brokers[i] || endpoint.host == address_text(i) ||
+          (brokers.size() == 1 && told.brokers.size() == 1))
+        state.stated_ids[brokers[i]] = id;
+    }
+  }
+}
+
+// A program may accept connections before all brokers have registered, and a topic would then get
+// too few replicas. Brokers that never list each other would look like one that forgets things.
+bool await_brokers(Env& env, RunState& state, client::Cluster& cluster) {
+  const std::int64_t wanted = state.spec.cluster.brokers.high;
+  std::optional<std::int64_t> listed;
+  const Time deadline = after(env.clock.now(), state.scenario.liveness_bound / 2);
+  do {
+    const auto told = cluster.describe(std::vector<std::string>(), deadline);
+    if (!told) continue;
+    note_ids(state, *told);
+    listed = std::ssize(told->brokers);
+    if (listed >= wanted) return true;
+  } while (env.clock.now() < deadline && sleep_until(after(env.clock.now(), between_attempts)));
+
+  if (!listed) return true;  // The creation of a topic reports why there is no response.
+  state.set_up_refusal = "Metadata lists " + std::to_string(*listed) + " of the " +
+                         std::to_string(wanted) + " brokers, so they have not formed one cluster";
+  return false;
+}
+
 }  // namespace
 
 void run_setup(Env& env, RunState& state, bool& done) {
   client::Admin admin(env, state.cluster_config("setup", state.own_timeout()));
+  if (has_program_brokers(state.scenario) && !await_brokers(env, state, admin.cluster())) return;
   for (const Topic& topic : state.spec.topics) {
     const client::NewTopic wanted = new_topic(state.scenario, topic);
     const AdminRequest wish{"setup", "create " + topic.name,

@@ -1,0 +1,235 @@
+"""Tests the harness on brokers that it knows only through Kafka's protocol. Faultline's own binary
+acts as such a broker."""
+
+import json
+import pathlib
+import re
+
+import pytest
+
+from support.program import FAULTLINE, faultline
+
+pytestmark = [pytest.mark.ci, pytest.mark.usefixtures("folder")]
+
+CLIENTS = """
+duration = "2s"
+topic = [{ name = "orders" }]
+producer = [{ name = "writer", every = "100ms" }]
+"""
+SETTINGS = """
+node.id={{number}}
+cluster.id=test
+process.roles={{roles}}
+listeners=PLAINTEXT://{{name}}:9092,CONTROLLER://{{name}}:9093
+controller.listener.names=CONTROLLER
+controller.quorum.voters={{voters:{number}@{name}:9093}}
+{{config}}"""
+FAILS_AT_RESTART = "[ -e /tmp/started ] && {{ {}; exit 1; }}; : > /tmp/started"
+KILL = 'fault = [{ at = "1s", kind = "kill", restart_after = "100ms" }]\n'
+
+
+def cluster(brokers=1, before="", options=""):
+    """`before` is a shell script that runs before each start of the broker."""
+    start = f"exec {FAULTLINE} broker --container --io epoll --data {{{{data}}}}"
+    script = f"{before}\n{start} --config {{{{files}}}}/settings {options}"
+    return f"""
+[cluster]
+brokers = {brokers}
+program.command = {json.dumps(["bash", "-c", script])}
+program.ready.line = " ready on "
+program.files.settings = {json.dumps(SETTINGS)}
+"""
+
+
+def saved(text, name="s.toml"):
+    pathlib.Path(name).write_text(text)
+    return name
+
+
+def run(status, scenario, *options):
+    return faultline("run", scenario, "--no-shrink", "--jobs", 1, *options, status=status)
+
+
+def text_of(status, text, *options):
+    return " ".join(run(status, saved(text), *options).text.split())
+
+
+# --- the cluster ---
+
+
+def test_a_broker_may_advertise_its_address():
+    address = "$(getent ahostsv4 {{name}} | head -n 1 | cut -d' ' -f1)"
+    options = f"--set advertised.listeners=PLAINTEXT://{address}:9092"
+    text_of(0, 'like = "kafka-4"' + CLIENTS + cluster(options=options))
+
+
+def test_the_id_of_a_broker_need_not_be_its_number():
+    broker = cluster(3).replace("{{number}}", "{{number+1}}").replace("{number}@", "{number+1}@")
+    fault = 'fault = [{ at = "1s", kind = "pause", node = "followers of orders-0", for = "1ms" }]'
+    run(0, saved(CLIENTS + fault + broker), "--out", "out")
+    (events,) = pathlib.Path().glob("out/*/events.txt")
+    assert len(set(re.findall(r"(broker-\d): was paused", events.read_text()))) == 2
+    conformance(0, broker, "--only", "offsets")
+
+
+def test_brokers_that_do_not_list_each_other_have_tested_nothing():
+    alone = [str(FAULTLINE), "broker", "--io=epoll", "--data={{data}}", "--listen={{name}}:9092"]
+    broker = f"cluster.brokers = 2\ncluster.program.command = {json.dumps(alone)}\n"
+    broker += "cluster.program.ready.port = 9092"
+    assert "lists 1 of the 2 brokers" in text_of(1, CLIENTS + broker, "--set=liveness.bound=2s")
+
+
+@pytest.mark.parametrize("like", ["", 'like = "kafka-4"'])
+def test_a_broker_that_takes_no_settings_gets_no_short_sessions(like):
+    broker = like + cluster().replace("{{config}}", "")
+    assert "short sessions" in run(0, "hunt/kafka-4", "--cluster", saved(broker)).text
+    text = conformance(0, broker, "--only=groups", "--only=test_cleanup").stdout
+    assert "needs group.min.session.timeout.ms:1" in text and "needs short timers" in text
+
+
+def test_topics_are_created_once_all_brokers_have_registered():
+    late = cluster(4, before="[ {{number}} = 3 ] && echo ' ready on paper' && sleep 5")
+    text_of(0, CLIENTS + late, "--set", "topic[0].replication=4")
+
+
+def test_a_server_stands_beside_the_broker_and_gets_faults():
+    serves = "import socket\ns = socket.create_server(('', 9000))\nwhile True: s.accept()"
+    store = f"""
+    fault = [{{ at = "1s", kind = "pause", node = "store-0", for = "200ms" }}]
+    program = [{{ name = "store", command = {json.dumps(["python3", "-Sc", serves])}, \
+                  ready.port = 9000 }}]"""
+    waits = "until (: > /dev/tcp/store-0/9000); do sleep 0.2; done"
+    assert "injected 1 pause" in text_of(0, CLIENTS + store + cluster(before=waits))
+
+
+@pytest.mark.parametrize(
+    "role, line",
+    [
+        ("active controller", r"quorum.leader_changed .* leads=1"),
+        ("coordinator of biller", "leads partition=__consumer_offsets-0 epoch=0"),
+        ("transaction coordinator of biller-0", "leads partition=__transaction_state-0 epoch=0"),
+    ],
+)
+def test_a_fault_hits_the_broker_that_has_a_role(role, line, folder):
+    scenario = f"""
+    duration = "3s"
+    topic = [{{ name = "orders" }}, {{ name = "invoices" }}]
+    producer = [{{ name = "writer", topics = ["orders"], every = "200ms" }}]
+    pipeline = [{{ name = "biller", topics = ["orders"], to = "invoices" }}]
+    fault = [{{ at = "2s", kind = "kill", node = "{role}", restart_after = "100ms" }}]"""
+    options = "--log-level info --set offsets.topic.num.partitions=1"
+    options += " --set transaction.state.log.num.partitions=1"
+    run(0, saved(scenario + cluster(3, options=options)), "--out", "out")
+    starts = [log.read_text().split(" ready on ") for log in folder.glob("out/*/logs/broker-*")]
+    (killed,) = [parts for parts in starts if len(parts) == 3]
+    assert re.search(line, killed[0] + killed[1])
+
+
+def test_a_broker_that_cannot_restart_is_given_up_soon_and_its_exception_is_quoted():
+    stack = r"echo 'java.lang.Error: orders-0 has no id'; printf '\tat Logs.step%s\n' {1..25}"
+    head = 'like = "kafka-4"\nliveness.bound = "5s"\n' + KILL
+    broker = cluster(before=FAILS_AT_RESTART.format(stack)) + 'program.ready.within = "5s"'
+    result = run(3, saved(head + CLIENTS + broker), "--json")
+    (seed,) = result.json["seeds"]
+    assert seed["simulated_ns"] < 40e9
+    assert "orders-0 has no id" in seed["findings"][0]["text"]
+
+
+@pytest.mark.parametrize(
+    "setting, capability",
+    [
+        ('bug=["kip-101"]', "this needs the known bugs"),
+        ("cluster.secure=true", "this needs certificates and users"),
+        ("liveness.core=majority", "this needs a view of the brokers' memory"),
+        ('fault=[{at="1s", kind="kill", node="next controller"}]', "the brokers' memory"),
+        ('fault=[{at="1s", kind="kill", when="log_truncated"}]', "states its own `probes`"),
+    ],
+)
+def test_a_refusal_names_the_capability_that_the_cluster_lacks(setting, capability):
+    assert capability in text_of(2, CLIENTS + cluster(3), "--set", setting)
+
+
+# --- --cluster ---
+
+# Each has the anomalies that its clients must see, and settings that shorten it.
+SCENARIOS = {
+    "groups/commit-before-processing": ({"lost-by-group"}, ["duration=12s"]),
+    "replication/acks-1-loss": ({"lost-acks-1"}, ["duration=7s", 'producer[0].every="100ms"']),
+    "groups/paused-consumer": (set(), []),
+}
+
+
+@pytest.mark.parametrize("name", SCENARIOS)
+def test_our_broker_as_a_program_gets_the_same_verdict_as_in_the_simulator(name):
+    expected, settings = SCENARIOS[name]
+    options = ["--json", *(f"--set={setting}" for setting in settings)]
+    (simulated,) = run(0, name, *options).json["seeds"]
+    (program,) = run(0, name, *options, "--cluster", saved(cluster([1, 3]))).json["seeds"]
+
+    def failures(seed):
+        return {one["name"] for one in seed["anomalies"] if one["failure"]}
+
+    assert program["server_starts"] > 0
+    assert (program["verdict"], failures(program)) == (simulated["verdict"], failures(simulated))
+    for seed in (simulated, program):
+        assert expected <= {one["name"] for one in seed["anomalies"]}
+
+
+def test_cluster_says_what_it_leaves_out_and_what_it_cannot_run():
+    other = "--cluster", saved('like = "kafka-4"' + cluster(), "other.toml")
+    faults = 'fault = [{ at = "1s", kind = "power_loss" }, { at = "1s", kind = "bit_rot" }]'
+    text = text_of(0, CLIENTS + faults, *other)
+    assert "s runs on other without" in text and "power_loss (now kill), bit_rot" in text
+    assert "injected 1 kill" in text
+
+    assert "this needs the known bugs" in run(2, "kip-101", *other).stderr
+    assert "needs a [cluster.program]" in run(2, "kip-101", "--cluster", "s.toml").stderr
+
+
+# --- conformance ---
+
+
+def conformance(status, broker, *options):
+    return faultline("conformance", saved(broker), *options, status=status)
+
+
+def test_conformance_prints_a_row_for_each_test():
+    text = " ".join(conformance(0, cluster(), "--only", "topics").stdout.split())
+    assert "passed topics: deletion by name and by id" in text
+    assert "skipped topics: assignments of replicas needs brokers=3" in text
+    assert "FAILED" not in text and "offsets:" not in text
+
+
+def test_conformance_runs_the_tests_that_are_written_in_code():
+    names = ["test_classic_group", "test_offsets", "test_transaction"]
+    result = conformance(0, cluster(), "--json", *(f"--only={name}" for name in names)).json
+    assert {one["name"]: one["result"] for one in result["tests"]} == dict.fromkeys(names, "passed")
+
+
+def test_conformance_fails_if_a_response_is_wrong():
+    broker = cluster(options="--set delete.topic.enable=false")
+    result = conformance(1, broker, "--only", "topics", "--json").json
+    rows = {one["name"]: one for one in result["tests"]}
+    assert rows["topics: deletion by name and by id"]["result"] == "failed"
+    assert "TOPIC_DELETION_DISABLED" in rows["topics: deletion by name and by id"]["detail"]
+
+
+@pytest.mark.parametrize(
+    "status, broker, name, message",
+    [
+        (2, cluster(), "topic", "did you mean 'topics'"),
+        (2, CLIENTS, "topics", "expected a [cluster.program]"),
+        (6, cluster(before="echo no licence; exit 1"), "topics", "no licence"),
+    ],
+    ids=["unknown name", "no program", "no start"],
+)
+def test_conformance_says_why_it_has_no_table(status, broker, name, message):
+    assert message in conformance(status, broker, "--only", name).text
+
+
+def test_an_admin_of_a_scenario_runs_each_conformance_test_once():
+    actions = '["test_classic_group", "test_offsets", "test_transaction"]'
+    admin = f'admin = [{{ name = "tester", actions = {actions}, once = true }}]'
+    scenario = 'like = "kafka-4"' + CLIENTS.replace("2s", "10m") + admin + cluster()
+    (seed,) = run(0, saved(scenario), "--json").json["seeds"]
+    assert seed["simulated_ns"] < 100e9
