@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "broker/config/broker_config.h"
 #include "harness/faults/words.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/broker/system.h"

@@ -30,7 +30,7 @@ void promise_compaction(RunState& state, checkers::LogPromises& promises) {
 
     const auto promised = [&](const std::string& key, std::string_view standard) -> Duration {
       if (has_wrong_clocks(state.scenario)) return {};
-      std::int64_t ms = longest_ms;
+      std::int64_t ms = Duration::max() / 1ms;
       for (const std::string_view text :
            state.topic_values(partition.topic, key, "log.cleaner." + key, standard))
         ms = std::min<std::int64_t>(ms, std::stoll(std::string(text)));
