@@ -34,8 +34,9 @@ class DrillRunner {
     if (!whole) drill_.ending = Drill::Ending::interrupted;
 
     drill_.load_end = recording_.now();
-    drill_.sends = recording_.acknowledged + recording_.failed + recording_.waiting;
-    recording_.load_has_ended = true;
+    const harness::verify::Achieved& sends = recording_.achieved();
+    drill_.sends = sends.acknowledged + sends.failed + sends.waiting;
+    verification_.end_load();
     step([this] { finish(); });
     drill_.left = verification_.made();
     if (!options_.keep) step([this] { drill_.left = verification_.remove(); });
@@ -172,9 +173,9 @@ class DrillRunner {
       say(change_text(recording_.leader_changes[changes_told_]));
     const auto seconds =
         std::chrono::floor<std::chrono::seconds>(recording_.now().time_since_epoch()).count();
-    progress_->show(recording_.acknowledged,
-                    fmt::format(", {} waiting, {} failed, after {} s", recording_.waiting,
-                                recording_.failed, seconds));
+    const harness::verify::Achieved& sends = recording_.achieved();
+    progress_->show(sends.acknowledged, fmt::format(", {} waiting, {} failed, after {} s",
+                                                    sends.waiting, sends.failed, seconds));
   }
 
   void finish() {

@@ -3,16 +3,18 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/catalog/counters.h"
 #include "broker/client/connection.h"
+#include "harness/run/client_pause.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
 #include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/spec/server_settings.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/subjects.h"
+#include "harness/systems/kafka/topics/retained_topics.h"
 #include "harness/systems/kafka/workloads/old_versions.h"
-#include "harness/systems/kafka/workloads/payload.h"
-#include "harness/systems/kafka/workloads/record_number.h"
 
 namespace faultline::harness {
 
@@ -20,6 +22,72 @@ namespace {
 
 // Kafka clients wait up to a second between attempts, which is too long for a run of a few seconds.
 constexpr BackoffConfig quick_backoff{10ms, 200ms};
+
+// Returns whether the error means that a coordinator or a leader has fenced the client.
+bool is_fencing(protocol::ErrorCode code) {
+  using enum protocol::ErrorCode;
+  switch (code) {
+    case illegal_generation:
+    case unknown_member_id:
+    case rebalance_in_progress:
+    case stale_member_epoch:
+    case fenced_member_epoch:
+    case fenced_instance_id:
+    case unreleased_instance_id:
+    case group_max_size_reached:
+    case producer_fenced:
+    case invalid_producer_epoch:
+    case invalid_txn_state:
+    case transaction_abortable:
+    case out_of_order_sequence_number: return true;
+    default: return false;
+  }
+}
+
+// Kafka does not sync the offsets topic, so a power loss can erase a whole group.
+bool has_lost_group(const RunState& state, protocol::ErrorCode code) {
+  return code == protocol::ErrorCode::group_id_not_found &&
+         (is_like_kafka(state.scenario) || state.has_lost_cluster());
+}
+
+// Returns whether an expired transactional id could explain the error. Clock steps count, because a
+// coordinator measures idle time on its wall clock.
+bool has_id_expired(const RunState& state, protocol::ErrorCode code) {
+  if (code != protocol::ErrorCode::invalid_producer_id_mapping) return false;
+  if (state.has_lost_cluster()) return true;
+  // When its epochs are used up, an id gets another producer, and forgets a fenced one.
+  if (state.run.skips(
+          first_value(counters::transaction_epoch, 0) != 0,
+          "refusals of unknown producers in runs that use up the epochs of transactional ids"))
+    return true;
+  Duration steps{};
+  for (const FaultSpec& fault : state.scenario.faults) {
+    if (fault.kind == FaultKind::clock_step) steps += std::chrono::abs(fault.by->low);
+  }
+  return steps + state.run.world.now().time_since_epoch() >=
+         std::chrono::milliseconds(server_number(state.scenario, "transactional.id.expiration.ms"));
+}
+
+// Returns whether the topic's settings have a limit that can refuse a record of the workload.
+bool is_refused_by_limit(const Scenario& scenario, protocol::ErrorCode code) {
+  const auto is_stated = [&](std::string_view key, std::string_view broker_key) {
+    return std::ranges::any_of(spec_of(scenario).topics, [&](const Topic& topic) {
+      const std::vector<std::string_view> values =
+          topic_values(scenario, topic.name, key, broker_key, "");
+      return values.size() > 1 || !values.front().empty();
+    });
+  };
+  using enum protocol::ErrorCode;
+  switch (code) {
+    case invalid_timestamp:
+      return limits_future_timestamps(scenario) ||
+             is_stated("message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms") ||
+             is_stated("message.timestamp.after.max.ms", "log.message.timestamp.after.max.ms");
+    case message_too_large: return is_stated("max.message.bytes", "message.max.bytes");
+    case record_list_too_large: return is_stated("segment.bytes", "log.segment.bytes");
+    default: return false;
+  }
+}
 
 }  // namespace
 
@@ -29,61 +97,21 @@ bool is_unlisted(const client::ClientError& error) {
 }
 
 RunState::RunState(Run& of_run)
-    : run(of_run),
-      scenario(run.scenario),
-      spec(spec_of(scenario)),
+    : WorkloadState(of_run.scenario, of_run.world.root_random(),
+                    !of_run.scenario.real && !has_program_brokers(of_run.scenario)),
+      run(of_run),
       seed(run.seed),
       world(run.world),
       disks_keep_written(!may_lose_unsynced(scenario)),
-      sees_inside(!scenario.real && !has_program_brokers(scenario)),
       seen_inside(scenario.tolerate, findings_spelled_out),
       actions(spec.actions.size()) {}
 
-checkers::PartitionIndex RunState::history_partition(const TopicPartition& partition) {
-  if (remade.any()) return recorder.partition(remade.subject(partition));
-  const auto [entry, added] = partition_ids.try_emplace(partition);
-  if (added) entry->second = recorder.partition(partition);
-  return entry->second;
-}
+Duration RunState::within_workload(Duration pause) const { return within_run(run, pause); }
 
-checkers::PartitionIndex RunState::history_partition(const TopicPartition& partition,
-                                                     const Uuid& topic_id) {
-  return remade.any() ? recorder.partition(remade.subject(partition, topic_id))
-                      : history_partition(partition);
-}
-
-checkers::LogRecord RunState::history_record(const client::ConsumerRecord& record) {
-  const Bytes payload = payload_of(record);
-  // Only the topic's settings excuse another timestamp than the producer's.
-  const bool is_restamped =
-      record.timestamp_is_append_time && has_append_time(scenario, record.partition.topic);
-  const std::optional<std::int64_t> number =
-      is_as_labelled(record, is_restamped) ? read_payload(payload) : std::nullopt;
-  const checkers::PartitionIndex partition = history_partition(record.partition, record.topic_id);
-  if (number) note_read(partition, *number);
-  return {partition, record.offset, number ? *number : number_of_garbage(payload)};
-}
-
-std::vector<checkers::LogRecord> RunState::positions_in(const TopicPartition& partition,
-                                                        std::int64_t offset) {
-  const checkers::PartitionIndex newest = history_partition(partition);
-  std::vector<checkers::LogRecord> records{{newest, offset}};
-  if (!remade.any()) return records;
-  for (const auto& [id, name] : recorder.history().topic_partitions) {
-    if (id != newest && name == partition) records.push_back({id, offset});
-  }
-  return records;
-}
-
-// Producers address a topic by name. A record whose outcome was unknown when its topic was deleted
-// may have reached the recreated topic. In that case, the record also counts as sent to the new
-// topic.
-void RunState::note_read(checkers::PartitionIndex partition, std::int64_t number) {
-  const auto sent = sent_to.find(number);
-  if (sent == sent_to.end() || sent->second.settled || sent->second.partition == partition) return;
-  if (!strays.insert({partition, number}).second) return;
-  const std::vector<checkers::LogRecord> records{{partition, checkers::no_offset, number}};
-  recorder.invoke_send(new_process(recorder.history().names.sender(number)), now(), records);
+bool RunState::needs_sizes() const {
+  return std::ranges::any_of(spec.topics, [this](const Topic& topic) {
+    return retention_limits(*this, topic.name).bytes.has_value();
+  });
 }
 
 void RunState::topic_goes(const std::string& topic, const std::string& node) {
@@ -110,15 +138,6 @@ std::string RunState::node_of(std::int32_t broker) const {
 std::int32_t RunState::id_of(const std::string& server) const {
   const auto stated = stated_ids.find(server);
   return stated == stated_ids.end() ? server_id(server) : stated->second;
-}
-
-std::int32_t RunState::new_process(const std::string& client) {
-  recorder.names().processes[next_process] = client;
-  return next_process++;
-}
-
-void RunState::name_sender(std::uint32_t number, const std::string& client) {
-  recorder.names().senders[record_number(number, 0)] = client;
 }
 
 bool RunState::has_lost_cluster() const {
@@ -158,22 +177,21 @@ void RunState::check_error(const std::string& node, const client::ClientError& e
   if (unforeseen || nonsense) unexpected_error_at(node, error);
 }
 
+void RunState::check_coordinator_error(const std::string& node, const client::ClientError& error) {
+  groups.fenced_calls += error.code == protocol::ErrorCode::producer_fenced ||
+                         error.code == protocol::ErrorCode::invalid_producer_epoch;
+  if (error.is_transport()) return check_error(node, error);
+  if (error.retriable() || is_fencing(error.code)) return;
+  const bool is_expected = has_lost_group(*this, error.code) || has_id_expired(*this, error.code) ||
+                           is_refused_by_limit(scenario, error.code);
+  if (!is_expected) unexpected_error_at(node, error);
+}
+
 void RunState::unexpected_error_at(const std::string& node, const client::ClientError& error,
                                    const std::string& context) {
   const std::string_view code =
       error.is_transport() ? to_string(error.transport.code) : to_string(error.code);
   unexpected_error(node, "client-error/" + std::string(code), context + to_string(error));
-}
-
-std::vector<TopicPartition> RunState::partitions_of(const std::vector<std::string>& topics) const {
-  std::vector<TopicPartition> partitions;
-  for (const Topic& topic : spec_of(scenario).topics) {
-    if (!topics.empty() && std::find(topics.begin(), topics.end(), topic.name) == topics.end())
-      continue;
-    for (std::int64_t i = 0; i < topic.partitions.high; ++i)
-      partitions.push_back({topic.name, static_cast<std::int32_t>(i)});
-  }
-  return partitions;
 }
 
 client::ClusterConfig RunState::cluster_config(const std::string& client_id,

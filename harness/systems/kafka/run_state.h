@@ -1,8 +1,5 @@
-// The state that all parts of a run share: the history recorder, the clock, and the list of
-// brokers.
-//
-// The state outlives every node. If a client is killed in the middle of an operation, the history
-// correctly shows that operation without a completion.
+// The state that all parts of a run share. To that of the workloads it adds the simulated world,
+// the view of the cluster, and what the checks have seen.
 #pragma once
 
 #include <algorithm>
@@ -24,10 +21,8 @@
 #include "harness/systems/kafka/cluster/cluster_view.h"
 #include "harness/systems/kafka/rule_sets.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "harness/systems/kafka/topics/remade_topics.h"
 #include "harness/systems/kafka/topics/setting_changes.h"
-#include "harness/systems/kafka/workloads/client_history.h"
-#include "harness/systems/kafka/workloads/group_ledger.h"
+#include "harness/systems/kafka/workloads/workload_state.h"
 #include "sim/world.h"
 
 namespace faultline::harness {
@@ -74,31 +69,20 @@ bool is_unlisted(const client::ClientError& error);
 
 class SecureCluster;
 
-struct RunState : ClientHistory {
+struct RunState : WorkloadState {
   explicit RunState(Run& of_run);
 
   Time now() const override { return world.now(); }
-  /// Returns the request timeout of admin clients and of the harness's built-in clients. It has
-  /// room for eight round trips, because a request may need a connection, a login and a
+  Time began() const override { return run.began(); }
+  Duration within_workload(Duration pause) const override;
+  /// It has room for eight round trips, because a request may need a connection, a login and a
   /// replication.
-  Duration own_timeout() const {
+  Duration own_timeout() const override {
     return std::max<Duration>(2s, 16 * scenario.network.latency.high);
   }
-  /// Returns how long those clients retry a request before they begin again.
-  Duration attempt_timeout() const { return own_timeout() * 3 / 2; }
   /// Returns whether a sole broker has been wiped. It then begins another cluster, in which epochs,
   /// offsets and producer ids begin again.
   bool has_lost_cluster() const;
-  checkers::PartitionIndex history_partition(const TopicPartition& partition) override;
-  /// Uses `topic_id` to distinguish a recreated topic from earlier topics with the same name.
-  checkers::PartitionIndex history_partition(const TopicPartition& partition, const Uuid& topic_id);
-  checkers::LogRecord history_record(const client::ConsumerRecord& record) override;
-  /// Returns the positions to record for a consumer that seeks to `offset`. The consumer does not
-  /// know which incarnation of the topic it will read.
-  std::vector<checkers::LogRecord> positions_in(const TopicPartition& partition,
-                                                std::int64_t offset);
-  /// Notes that a record was read from `partition`. Call it before the poll is completed.
-  void note_read(checkers::PartitionIndex partition, std::int64_t number);
   /// Notes that `node` is about to delete and recreate the topic, which invalidates what is known
   /// about the topic.
   void topic_goes(const std::string& topic, const std::string& node);
@@ -106,13 +90,7 @@ struct RunState : ClientHistory {
   /// another.
   std::string node_of(std::int32_t broker) const;
   std::int32_t id_of(const std::string& server) const;
-  /// Allocates a process of the history for `client`. Every start of a client is a new process.
-  std::int32_t new_process(const std::string& client);
-  /// Names `client` as the sender of the records with this client number
-  /// (harness/systems/kafka/workloads/record_number.h).
-  void name_sender(std::uint32_t number, const std::string& client);
-  /// `variant` is a stable id for the kind of error (checkers/verdict.h).
-  void unexpected_error(const std::string& node, std::string variant, std::string what) {
+  void unexpected_error(const std::string& node, std::string variant, std::string what) override {
     unexpected_errors.push_back({now(), node, std::move(variant), std::move(what)});
   }
   /// Records an unexpected error that a client got. `context` begins the sentence.
@@ -123,23 +101,18 @@ struct RunState : ClientHistory {
   /// Records the findings, and counts that the rules of `set` were applied to `things` items.
   void report(const checkers::RuleSet& set, std::vector<checkers::Finding> findings,
               std::uint64_t things = 1);
-  /// Records `error` as unexpected if no fault could justify it.
-  void check_error(const std::string& node, const client::ClientError& error);
-  /// Returns all partitions of `topics`, in order. An empty list selects all topics.
-  std::vector<TopicPartition> partitions_of(const std::vector<std::string>& topics) const;
+  void check_error(const std::string& node, const client::ClientError& error) override;
+  void check_coordinator_error(const std::string& node, const client::ClientError& error) override;
   client::ClusterConfig cluster_config(const std::string& client_id,
-                                       Duration request_timeout) const;
-  /// Like cluster_config(), but for a workload client. The scenario's `like` setting selects the
-  /// client's behaviour.
+                                       Duration request_timeout) const override;
   client::ClusterConfig application_config(const std::string& client_id,
-                                           Duration request_timeout) const;
+                                           Duration request_timeout) const override;
+  bool lists(protocol::ApiKey request) const override { return view->lists(request); }
+  bool needs_sizes() const override;
   /// Returns whether the topic syncs records before it acknowledges them.
   bool syncs(const std::string& topic) const;
   std::int32_t min_insync_replicas(const std::string& topic) const;
   bool allows_unclean_election(const std::string& topic) const;
-  RandomSource client_source(const std::string& node) const {
-    return world.root_random().child("client").child(node);
-  }
 
   /// Like the function of topic_settings.h, but it also knows the topics that clients have made.
   std::vector<std::string_view> topic_values(std::string_view topic, std::string_view key,
@@ -154,14 +127,10 @@ struct RunState : ClientHistory {
 
   // These members never change.
   Run& run;
-  const Scenario& scenario;
-  const KafkaSpec& spec;
   const std::uint64_t seed;
   sim::World& world;
   const bool disks_keep_written;  // See may_lose_unsynced().
-  /// Whether the brokers are our own, in the simulator, so that their memory can be read.
-  const bool sees_inside;
-  ClusterView* view = nullptr;  // The deployment sets it before any node runs.
+  ClusterView* view = nullptr;    // The deployment sets it before any node runs.
   /// Returns how far the run's clock may be behind that of real servers.
   std::function<Duration()> clock_lag = [] { return Duration{}; };
 
@@ -169,46 +138,24 @@ struct RunState : ClientHistory {
   std::vector<UnexpectedError> unexpected_errors;
   /// The times in these findings count from the start of the run.
   checkers::FindingList seen_inside;
-  std::map<TopicPartition, checkers::PartitionIndex> partition_ids;
   /// Retention or a request may have deleted the records below this offset.
   std::map<TopicPartition, std::int64_t> deleted_below;
   std::map<TopicPartition, std::int64_t> requested_below;  // As above, by a request alone.
-  /// The most that a record can take in a log, by its number (topics/retained_topics.h).
-  std::map<std::int64_t, std::int32_t> record_bytes;
   /// A response confirmed deletion up to this offset, so records below it must not be read again.
   std::map<TopicPartition, std::int64_t> gone_below;
   /// The settings of the topics that clients have made during the run, by topic. topic_values()
   /// looks here first.
   std::map<std::string, std::map<std::string, std::string>, std::less<>> made_topics;
   SettingChanges settings;
-  GroupLedger groups;
   SecureCluster* security = nullptr;  // This pointer is set only with `cluster.secure`.
   /// When an admin last asked for a server to become a voter, by server id. The server may become a
   /// voter for as long as the request may be in flight.
   std::map<std::int32_t, Time> asked_to_vote;
   std::map<std::string, std::int32_t> stated_ids;  // What Metadata has said of each program.
-  RemadeTopics remade;
-  /// The offset at which a consumer entered each log after reading another incarnation of the
-  /// topic, or below which records were deleted before their topic. No read has to return those.
-  std::map<checkers::PartitionIndex, std::int64_t> entered_at;
-  /// The partition that a record was sent to. It is tracked by record number, and only if topics
-  /// can be recreated. `settled` means that the record is in that partition and in no other.
-  struct SentTo {
-    checkers::PartitionIndex partition;
-    bool settled = false;
-  };
-  std::map<std::int64_t, SentTo> sent_to;
-  /// The records that were sent to one incarnation of a topic but read from another.
-  std::set<std::pair<checkers::PartitionIndex, std::int64_t>> strays;
-  /// Maps the offset of each acknowledged record to the record's number.
-  std::map<TopicPartition, std::map<std::int64_t, std::int64_t>> acknowledged;
   /// The highest epoch in which a broker has led each partition, by the partition's name. It is
   /// unset if the brokers cannot be looked into.
   std::optional<std::map<std::string, std::int32_t>> led_epochs;
-  /// Processes of the history that send with idempotence.
-  std::vector<std::int32_t> idempotent_processes;
-  std::vector<std::int32_t> read_uncommitted_processes;  // Only if there are transactions.
-  std::vector<ActionOutcome> actions;                    // In the order of the scenario's tables.
+  std::vector<ActionOutcome> actions;  // In the order of the scenario's tables.
   std::map<std::pair<std::string, AdminAction>, AdminTally> admin_actions;  // By the admin's name.
   /// The dynamic settings of brokers that the current script of an admin node may have left behind,
   /// by that node and by the broker's id. An empty id stands for the whole cluster.
@@ -216,10 +163,7 @@ struct RunState : ClientHistory {
   std::set<std::string> finished_admins;  // The nodes with `once` that have done all.
   std::function<void(const TestResult&)> on_test = [](const TestResult&) {};
   std::string set_up_refusal;  // Why the cluster has refused a topic or a group of the scenario.
-  std::int32_t next_process = 0;
   std::uint32_t conformance_tests = 0;  // The number of tests that have started.
-  /// If this is set, clients finish their current operations and begin no new operations.
-  bool stopping = false;
   /// Whether the final audit, after the last power loss of all servers, has begun.
   bool auditing = false;
 };

@@ -129,6 +129,11 @@ class SpecChecker {
       refuse("idempotent", !producer.idempotent, true);
       refuse("retries", producer.retries == 0, true);
       refuse("in_flight", producer.in_flight > 1, true);
+      refuse("rate", producer.rate > 0, true);
+      if (producer.rate > 0 && producer.keys > 0)
+        problems_.add(path + ".rate", "this contradicts keys, because the partitions take turns");
+      if (producer.rate > 0 && producer.every != plain.every)
+        problems_.add(path + ".rate", "this replaces every, so state only one of the two");
       refuse("abort", producer.abort.numerator != 0, false);
       refuse("work", producer.work != plain.work, false);
       refuse("transaction_timeout", producer.transaction_timeout.has_value(), false);

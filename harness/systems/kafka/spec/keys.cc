@@ -177,6 +177,7 @@ static void describe(Fields& fields, Producer& producer) {
   fields.add("count", producer.count, node_count);
   fields.add("topics", producer.topics);
   fields.add("every", producer.every, fixed);
+  fields.add("rate", producer.rate, {.max = 100'000});
   fields.add("batch", producer.batch, {.min = 1, .max = 10'000});
   fields.add("keys", producer.keys);
   fields.add("tombstones", producer.tombstones);

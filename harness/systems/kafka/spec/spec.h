@@ -63,6 +63,9 @@ struct Producer {
   std::int64_t count = 1;
   std::vector<std::string> topics;  // An empty list means all topics.
   Range<Duration> every{10ms, 50ms};
+  /// Sends per second on a fixed schedule, in place of `every`, or 0. The partitions take turns,
+  /// and `in_flight` counts for each.
+  std::int64_t rate = 0;
   Range<std::int64_t> batch{1, 5};
   std::int64_t keys = 0;   // The number of distinct keys, or 0 for records without a key.
   Ratio tombstones{0, 1};  // The share of records without a value.

@@ -92,20 +92,6 @@ bool has_expired_below(const RunState& state, const TopicPartition& partition,
   return true;
 }
 
-// In the worst case a record has a batch to itself, and its codec makes it larger.
-void note_size(RunState& state, std::int64_t number, const client::ProducerRecord& record,
-               bool is_compressed) {
-  constexpr std::size_t batch_header_bytes = 61;
-  constexpr std::size_t varint_bytes = 16;
-  constexpr std::size_t codec_frame_bytes = 64;
-  std::size_t bytes =
-      varint_bytes + client::text_of(record.key).size() + client::text_of(record.value).size();
-  for (const auto& header : record.headers)
-    bytes += 2 + header.key.size() + client::text_of(header.value).size();
-  if (is_compressed) bytes += bytes / 6 + codec_frame_bytes;
-  state.record_bytes[number] = static_cast<std::int32_t>(batch_header_bytes + bytes);
-}
-
 void promise_retention(RunState& state, checkers::LogPromises& promises) {
   for (const auto& [partition, log_start] : state.deleted_below) {
     checkers::RetentionPolicy& policy = promises.retention.emplace_back(

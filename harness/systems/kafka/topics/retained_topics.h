@@ -23,10 +23,6 @@ RetentionLimits retention_limits(const RunState& state, const std::string& topic
 bool has_expired_below(const RunState& state, const TopicPartition& partition,
                        std::int64_t log_start);
 
-/// Notes the most that the record with this number can take in a log.
-void note_size(RunState& state, std::int64_t number, const client::ProducerRecord& record,
-               bool is_compressed);
-
 /// Adds a policy for each partition whose log start has moved.
 void promise_retention(RunState& state, checkers::LogPromises& promises);
 

@@ -1,3 +1,3 @@
 faultline_component(verify COLD
-  DEPS kafka client checkers runtime base
+  DEPS kafka harness client checkers runtime base
   PRIVATE_LIBS fmt::fmt)

@@ -1,5 +1,7 @@
 #include "harness/systems/kafka/verify/recording.h"
 
+#include <algorithm>
+
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
 #include "runtime/sync.h"
@@ -7,13 +9,8 @@
 namespace faultline::harness::verify {
 namespace {
 
-// The delivery timeout must outlast the failover of an unresponsive leader, which takes one or two
-// request timeouts.
-constexpr int request_timeouts_per_delivery = 3;
-// After a seek a consumer waits this long for the fetch that is under way.
-constexpr Duration fetch_wait = 100ms;
 // These sizes were measured at peak memory use, which occurs when the report is written.
-constexpr std::uint64_t bytes_per_operation = 700;
+constexpr std::uint64_t bytes_per_operation = 770;
 constexpr std::uint64_t bytes_of_a_record = 200;
 
 bool is_denial(protocol::ErrorCode code) {
@@ -43,83 +40,61 @@ bool Recording::sleep(Duration time) const {
   return sleep_until(after(env.clock.now(), time)).has_value();
 }
 
-std::vector<TopicPartition> Recording::partitions_of(const std::string& topic) const {
-  std::vector<TopicPartition> partitions;
-  for (std::int32_t number = 0; number < plan.partitions; ++number)
-    partitions.push_back({topic, number});
-  return partitions;
-}
-
 checkers::PartitionIndex Recording::history_partition(const TopicPartition& partition) {
   return recorder.partition({plan.short_name(partition), partition});
 }
 
-client::ProducerConfig Recording::producer_config() const {
-  client::ProducerConfig config;
-  config.cluster = plan.cluster;
-  config.block_max = plan.timeout();
-  config.delivery_timeout = plan.timeout() * request_timeouts_per_delivery;
-  return config;
-}
-
-client::ConsumerConfig Recording::consumer_config(const std::string& topic) const {
-  client::ConsumerConfig config;
-  config.cluster = plan.cluster;
-  config.offset_reset = client::OffsetReset::none;
-  config.fetch_wait_max = fetch_wait;
-  if (topic == plan.copy_topic()) config.isolation = client::Isolation::read_committed;
-  return config;
-}
-
-std::int32_t Recording::new_process(const std::string& name) {
-  recorder.names().processes[processes_] = name;
-  return processes_++;
-}
-
-Sender Recording::new_sender(const std::string& name) {
-  const std::int64_t first_value = record_number(senders_++, 0);
-  recorder.names().senders[first_value] = name;
-  return {name, new_process(name), first_value};
-}
-
-std::pair<checkers::LogRecord, client::ProducerRecord> Recording::new_record(
-    Sender& sender, const TopicPartition& partition) {
-  const std::int64_t value = sender.next_value++;
-  client::ProducerRecord record;
-  record.topic = partition.topic;
-  record.partition = partition.partition;
-  record.value = make_payload(value, plan.record_bytes);
-  return {checkers::LogRecord{history_partition(partition), checkers::no_offset, value},
-          std::move(record)};
-}
-
-void Recording::complete_send(const Sender& sender, checkers::OperationId send,
-                              const client::ClientResult<client::Acknowledgement>& result) {
-  ClientHistory::complete_send(send, result);
-  ++(result ? acknowledged : failed);
-  if (!result) note(sender.name, result.error());
-}
-
 checkers::LogRecord Recording::history_record(const client::ConsumerRecord& record) {
   const Bytes payload = payload_of(record);
-  const std::optional<std::int64_t> value =
-      payload.size() == plan.record_bytes ? read_payload(payload) : std::nullopt;
+  std::optional<std::int64_t> value = read_payload(payload);
+  const bool is_of_writer = value < record_number(writer_number + 1, 0);
+  if (is_of_writer && payload.size() != plan.record_bytes) value.reset();
   return {history_partition(record.partition), record.offset,
           value ? *value : number_of_garbage(payload)};
 }
 
-void Recording::note_commit(const std::string& group, const client::Offsets& offsets) {
-  for (const auto& [partition, offset] : offsets) committed[group][partition] = offset;
-}
-
-std::string Recording::note(const std::string& name, const client::ClientError& error) {
-  std::string text = to_string(error);
-  if (error.is_cancelled()) return text;
+void Recording::check_error(const std::string& node, const client::ClientError& error) {
+  if (error.is_cancelled()) return;
   ++errors[std::string(error.is_transport() ? to_string(error.transport.code)
                                             : to_string(error.code))];
-  last_errors[name] = text;
-  if (!denied && is_denial(error.code)) denied = name + " got " + text;
-  return text;
+  last_errors[node] = to_string(error);
+  if (!denied && is_denial(error.code)) denied = node + " got " + to_string(error);
+}
+
+const Achieved& Recording::achieved() {
+  const std::vector<checkers::LogOperation>& operations = recorder.history().operations;
+  for (; operations_seen_ < operations.size(); ++operations_seen_) {
+    uncounted_.push_back(operations_seen_);
+    achieved_.waiting += operations[operations_seen_].kind == checkers::OperationKind::send;
+  }
+  std::erase_if(uncounted_, [&](std::size_t index) {
+    if (operations[index].completion_index == checkers::no_event) return false;
+    count(operations[index]);
+    return true;
+  });
+  return achieved_;
+}
+
+void Recording::count(const checkers::LogOperation& completed) {
+  using enum checkers::OperationKind;
+  const checkers::LogHistory& history = recorder.history();
+  const std::span<const checkers::LogRecord> records = history.records_of(completed);
+  const bool is_ok = completed.told() == checkers::Outcome::ok;
+  if (completed.kind == send) {
+    --achieved_.waiting;
+    ++(is_ok ? achieved_.acknowledged : achieved_.failed);
+    if (is_ok) achieved_.written.insert(records.front().partition);
+    return;
+  }
+
+  const std::string& client = history.names.processes.at(completed.process);
+  if (completed.kind == rebalance) achieved_.owned[client] = records.size();
+  const auto is_past_start = [](const checkers::LogRecord& record) { return record.offset > 0; };
+  const bool has_worked =
+      groups.members.contains(client)
+          ? completed.kind == commit && std::ranges::any_of(records, is_past_start)
+          : completed.kind == poll && !records.empty();
+  if (is_ok && has_worked) achieved_.working.insert(client);
 }
 
 std::uint64_t Recording::memory_bytes() const {

@@ -5,17 +5,31 @@
 #include <algorithm>
 
 #include "broker/client/admin/admin_groups.h"
-#include "harness/systems/kafka/verify/group_clients.h"
-#include "harness/systems/kafka/verify/plain_clients.h"
+#include "harness/systems/kafka/verify/load.h"
+#include "harness/systems/kafka/workloads/consumer_load.h"
+#include "harness/systems/kafka/workloads/final_reader.h"
+#include "harness/systems/kafka/workloads/group_load.h"
+#include "harness/systems/kafka/workloads/pipeline_load.h"
+#include "harness/systems/kafka/workloads/producer_load.h"
 
 namespace faultline::harness::verify {
 namespace {
 
 // The default replication factor, which is also the lowest default partition count.
 constexpr std::int32_t usual_replicas = 3;
-constexpr std::int32_t members_of_a_group = 2;
 constexpr Duration start_check_interval = 20ms;
 constexpr Duration end_reader_pause = 300ms;
+constexpr Duration watch_interval = 500ms;
+constexpr Duration watch_timeout = 1s;  // After this timeout, another broker is asked.
+constexpr std::size_t leader_changes_max = 10'000;
+constexpr Duration between_final_reads = 500ms;
+constexpr std::size_t final_writers_max = 256;
+
+Scenario without_clients() {
+  Scenario scenario;
+  scenario.spec = Spec(KafkaSpec());
+  return scenario;
+}
 
 // A metadata request must not recreate a topic that the cluster has lost or that was just removed.
 Plan without_auto_creation(Plan plan) {
@@ -27,10 +41,11 @@ Plan without_auto_creation(Plan plan) {
 
 Verification::Verification(Env& env, Plan plan)
     : plan_(without_auto_creation(std::move(plan))),
-      recording_(env, plan_),
+      load_(without_clients()),
+      recording_(env, plan_, load_),
       admin_(env, plan_.cluster),
       clients_(env.tasks),
-      end_reader_(env.tasks) {}
+      observers_(env.tasks) {}
 
 client::ClientResult<std::size_t> Verification::connect() {
   const client::Metadata metadata =
@@ -39,6 +54,7 @@ client::ClientResult<std::size_t> Verification::connect() {
   if (plan_.partitions == 0) plan_.partitions = std::max(count, usual_replicas);
   if (plan_.replication_factor == 0)
     plan_.replication_factor = static_cast<std::int16_t>(std::min(count, usual_replicas));
+  spec_of(load_) = load_of(plan_);
   return metadata.brokers.size();
 }
 
@@ -74,42 +90,39 @@ std::map<std::string, std::string> Verification::topic_settings(
   return settings;
 }
 
-std::vector<TopicPartition> Verification::all_partitions() const {
-  std::vector<TopicPartition> partitions = recording_.partitions_of(plan_.name);
-  if (plan_.transactions)
-    std::ranges::copy(recording_.partitions_of(plan_.copy_topic()), std::back_inserter(partitions));
-  return partitions;
-}
-
 Result<> Verification::start() {
   const Time deadline = after(recording_.env.clock.now(), plan_.wait_max);
-  for (const TopicPartition& partition : all_partitions()) recording_.history_partition(partition);
+  for (const TopicPartition& partition : recording_.partitions_of({}))
+    recording_.history_partition(partition);
   TRY(wait_for_leaders(deadline));
   TRY(form_groups(deadline));
 
   recording_.begin_load();
-  spawn("writer", run_writer);
-  spawn("reader", [](Recording& recording, const std::string& name) {
-    run_reader(recording, name, recording.plan.name);
-  });
-  if (plan_.transactions) {
-    spawn("copy-reader", [](Recording& recording, const std::string& name) {
-      run_reader(recording, name, recording.plan.copy_topic());
+  const Producer& writer = recording_.spec.producers.front();
+  spawn(writer.name, writer, 0, run_producer);
+  for (const Consumer& reader : recording_.spec.consumers) {
+    spawn(reader.name, [this, &reader](Env& env) {
+      std::uint64_t starts = 0;
+      run_consumer(env, recording_, reader, reader.name, starts);
     });
   }
-  clients_.spawn("verify.watcher", [this] { watch_leaders(recording_); });
-  end_reader_.spawn("verify.ends", [this, brokers = admin_.cluster().metadata().brokers] {
+  observers_.spawn("verify.watcher", [this] { watch_leaders(); });
+  observers_.spawn("verify.ends", [this, brokers = admin_.cluster().metadata().brokers] {
     recording_.end_reader.run(recording_.env, {.cluster = plan_.cluster,
                                                .brokers = brokers,
-                                               .partitions = all_partitions(),
-                                               .fetched = recording_.partitions_of(plan_.name),
+                                               .partitions = recording_.partitions_of({}),
+                                               .fetched = recording_.partitions_of({plan_.name}),
                                                .mean_pause = end_reader_pause});
   });
 
-  const auto laggard = [this]() -> std::string {
+  const auto laggard = [&]() -> std::string {
+    const Achieved& achieved = recording_.achieved();
     // The other clients wait for the writer's records.
-    if (recording_.without_success.contains("writer")) return "writer";
-    return recording_.without_success.empty() ? "" : *recording_.without_success.begin();
+    if (std::ssize(achieved.written) < plan_.partitions) return writer.name;
+    for (const std::string& client : started_) {
+      if (client != writer.name && !achieved.working.contains(client)) return client;
+    }
+    return "";
   };
   return wait_until(laggard, "has had no success", deadline);
 }
@@ -118,13 +131,14 @@ Result<> Verification::start() {
 // does not count as an outage.
 Result<> Verification::wait_for_leaders(Time deadline) {
   std::map<TopicPartition, std::int64_t> wanted;
-  for (const TopicPartition& partition : all_partitions())
+  for (const TopicPartition& partition : recording_.partitions_of({}))
     wanted[partition] = client::latest_offset;
   const auto laggard = [&]() -> std::string {
     const auto ends = admin_.offsets(wanted, std::min(deadline, recording_.deadline()));
     for (const auto& [partition, which] : wanted) {
       if (ends && ends->at(partition)) continue;
-      recording_.note(to_string(partition), ends ? ends->at(partition).error() : ends.error());
+      recording_.check_error(to_string(partition),
+                             ends ? ends->at(partition).error() : ends.error());
       return to_string(partition);
     }
     return "";
@@ -134,24 +148,26 @@ Result<> Verification::wait_for_leaders(Time deadline) {
 
 Result<> Verification::form_groups(Time deadline) {
   std::vector<std::vector<std::string>> groups;
-  const auto add_group = [&](const std::string& group, const char* role,
-                             void (*body)(Recording&, const std::string&)) {
-    made_.push_back({"group", group});
+  const auto add_group = [&](const auto& group, const char* role, auto* body) {
+    made_.push_back({"group", group.name});
+    recording_.groups.required[group.name] = {};
     std::vector<std::string>& members = groups.emplace_back();
-    for (std::int32_t index = 0; index < std::min(members_of_a_group, plan_.partitions); ++index)
-      spawn(members.emplace_back(fmt::format("{}-{}", role, index)), body);
+    for (std::int64_t index = 0; index < group.count; ++index)
+      spawn(members.emplace_back(fmt::format("{}-{}", role, index)), group, index, body);
   };
-  if (plan_.groups) add_group(plan_.reading_group(), "member", run_group_reader);
-  if (plan_.transactions) add_group(plan_.copying_group(), "copier", run_copier);
+  for (const Group& group : recording_.spec.groups) add_group(group, "member", run_group_member);
+  for (const Pipeline& group : recording_.spec.pipelines)
+    add_group(group, "copier", run_pipeline_member);
 
   const auto laggard = [&]() -> std::string {
+    std::map<std::string, std::size_t> owned = recording_.achieved().owned;
     for (const std::vector<std::string>& members : groups) {
-      std::size_t owned = 0;
+      std::size_t total = 0;
       for (const std::string& member : members) {
-        if (recording_.owned[member] == 0) return member;
-        owned += recording_.owned[member];
+        if (owned[member] == 0) return member;
+        total += owned[member];
       }
-      if (owned != static_cast<std::size_t>(plan_.partitions)) return members.front();
+      if (total != static_cast<std::size_t>(plan_.partitions)) return members.front();
     }
     return "";
   };
@@ -179,49 +195,153 @@ Result<> Verification::wait_until(const std::function<std::string()>& laggard,
   return {};
 }
 
-void Verification::spawn(const std::string& name,
-                         const std::function<void(Recording&, const std::string&)>& body) {
-  recording_.without_success.insert(name);
-  clients_.spawn("verify.client", [this, name, body] { body(recording_, name); });
+// Each client has random streams of its own, as on a node of its own. Otherwise two members would
+// draw the same member id.
+void Verification::spawn(const std::string& name, const std::function<void(Env&)>& body) {
+  started_.push_back(name);
+  running_.insert(name);
+  clients_.spawn("verify.client", [this, name, body] {
+    Env env = recording_.env;
+    env.random = env.random.child(name);
+    body(env);
+    running_.erase(name);
+  });
+}
+
+template <class Kind>
+void Verification::spawn(const std::string& name, const Kind& spec, std::int64_t index,
+                         void (*body)(Env&, WorkloadState&, const Kind&, MemberLife&)) {
+  MemberLife& life = recording_.groups.members[name];
+  life.node = name;
+  life.index = index;
+  life.sender = std::is_same_v<Kind, Producer> ? Recording::writer_number : senders_++;
+  spawn(name, [this, &spec, &life, body](Env& env) { body(env, recording_, spec, life); });
+}
+
+void Verification::watch_leaders() {
+  client::Admin admin(recording_.env, plan_.cluster, "watcher");
+  std::map<std::int32_t, client::PartitionMetadata> newest;
+  do {
+    const auto topic =
+        admin.describe_topic(plan_.name, after(recording_.env.clock.now(), watch_timeout));
+    if (!topic) continue;
+    for (const auto& [number, told] : topic->partitions) {
+      client::PartitionMetadata& known = newest.try_emplace(number, told).first->second;
+      // Ignore metadata from a lagging broker.
+      if (told.leader_epoch < known.leader_epoch) continue;
+      if (told.leader != known.leader && recording_.leader_changes.size() < leader_changes_max)
+        recording_.leader_changes.push_back({recording_.now(), {plan_.name, number}, told.leader});
+      known = told;
+    }
+  } while (recording_.sleep(watch_interval));
+}
+
+// The members go on until they have committed what is required. That is not known yet, because the
+// writer's last sends are still in flight.
+void Verification::end_load() {
+  if (std::exchange(recording_.stopping, true)) return;
+  for (auto& [group, required] : recording_.groups.required) {
+    for (const TopicPartition& partition : recording_.partitions_of({plan_.name}))
+      required[partition] = INT64_MAX;
+  }
 }
 
 // Without this step, a group that has stopped working would pass, because the checkers look only
 // below its committed offsets.
 Result<> Verification::let_groups_catch_up() {
-  recording_.load_has_ended = true;
+  end_load();
   recording_.denied.reset();
-  const Time deadline = after(recording_.env.clock.now(), plan_.wait_max);
   std::map<TopicPartition, std::int64_t> wanted;
-  for (const TopicPartition& partition : recording_.partitions_of(plan_.name))
+  for (const TopicPartition& partition : recording_.partitions_of({plan_.name}))
     wanted[partition] = client::latest_offset;
 
-  const auto laggard = [&]() -> std::string {
-    for (const Resource& group : made_) {
-      if (group.kind != "group") continue;
-      std::string name = "the group " + group.name;
-      if (recording_.waiting > 0) return name;
-      const auto ends = admin_.offsets(wanted, recording_.deadline());
-      for (const auto& [partition, which] : wanted) {
-        const bool has_end = ends && ends->at(partition);
-        if (!has_end) recording_.note(name, ends ? ends->at(partition).error() : ends.error());
-        if (!has_end || recording_.committed[group.name][partition] < ends->at(partition)->offset)
-          return name;
+  // The ends come from the brokers, because a record with acks=1 may be gone.
+  const auto learn_ends = [&](const std::string& asker) {
+    if (wanted.empty() || running_.contains(recording_.spec.producers.front().name)) return;
+    const auto ends = admin_.offsets(wanted, recording_.deadline());
+    if (!ends) return recording_.check_error(asker, ends.error());
+    for (const auto& [partition, end] : *ends) {
+      if (!end) {
+        recording_.check_error(asker, end.error());
+        continue;
       }
+      for (auto& [group, required] : recording_.groups.required) required[partition] = end->offset;
+      wanted.erase(partition);
+    }
+  };
+  const auto laggard = [&]() -> std::string {
+    for (const auto& [group, required] : recording_.groups.required) {
+      if (required.empty()) continue;
+      std::string name = "the group " + group;
+      if (wanted.empty()) recording_.last_errors[name] = recording_.groups.last_errors[group];
+      learn_ends(name);
+      return name;
     }
     return "";
   };
 
-  return wait_until(laggard, "has not caught up with the topic", deadline);
+  return wait_until(laggard, "has not caught up with the topic",
+                    after(recording_.env.clock.now(), plan_.wait_max));
 }
 
+// A member whose coordinator is gone would spend several timeouts on each of its last calls. So the
+// clients get as long as the writer may need for its last send.
 void Verification::stop() {
-  recording_.load_has_ended = recording_.stopping = true;
-  clients_.join();
-  end_reader_.cancel();
-  end_reader_.join();
+  end_load();
+  for (auto& [group, required] : recording_.groups.required) required.clear();
+  if (!running_.empty()) {
+    const Duration longest = *recording_.spec.producers.front().delivery_timeout + plan_.timeout();
+    const Time deadline = after(recording_.env.clock.now(), longest);
+    while (!running_.empty() && recording_.env.clock.now() < deadline &&
+           recording_.sleep(start_check_interval))
+      continue;
+  }
+  for (TaskGroup* fibers : {&clients_, &observers_}) {
+    fibers->cancel();
+    fibers->join();
+  }
 }
 
-FinalRead Verification::read_to_end() { return verify::read_to_end(recording_, all_partitions()); }
+FinalRead Verification::read_to_end() {
+  FinalRead result{.unread = recording_.partitions_of({})};
+  FinalReader reader(recording_.env, recording_, "final-reader", senders_++, result.last_error);
+  const Clock& clock = recording_.env.clock;
+  const Time give_up = after(clock.now(), plan_.wait_max);
+  do {
+    // The writes go out together, so that partitions without a leader share one timeout.
+    std::vector<TopicPartition> unwritten = result.unread;
+    std::set<TopicPartition> written;
+    TaskGroup writers(recording_.env.tasks);
+    for (std::size_t i = 0; i < std::min(result.unread.size(), final_writers_max); ++i) {
+      writers.spawn("verify.final", [&] {
+        while (!unwritten.empty()) {
+          const TopicPartition partition = unwritten.back();
+          unwritten.pop_back();
+          if (reader.write(partition)) {
+            written.insert(partition);
+          } else if (clock.now() >= give_up || writers.cancelled()) {
+            return;
+          }
+        }
+      });
+    }
+    writers.join();
+
+    for (const TopicPartition& partition : written) {
+      if (reader.read(partition)) {
+        std::erase(result.unread, partition);
+        const auto starts =
+            admin_.offsets({{partition, client::earliest_offset}}, recording_.deadline());
+        if (starts && starts->at(partition) && starts->at(partition)->offset > 0)
+          result.trimmed.push_back(partition);
+      } else if (clock.now() >= give_up) {
+        break;
+      }
+    }
+  } while (!result.unread.empty() && clock.now() < give_up &&
+           recording_.sleep(between_final_reads));
+  return result;
+}
 
 // Groups are removed first, because deleting a topic removes the groups' offsets and may thereby
 // remove the groups.

@@ -1,9 +1,8 @@
 // Verification: writes and reads through a running Kafka-compatible cluster, and records a history
 // for the log's checkers.
 //
-// It uses only Kafka's protocol and `Env`, so tests can run it in the simulator. It does not reuse
-// the workloads of simulated runs, because they depend on a scenario and on the simulator's view of
-// the cluster.
+// It uses only Kafka's protocol and `Env`, so tests can run it in the simulator. Its clients are
+// those of a scenario (load.h).
 //
 // Call the member functions in declaration order. Each one suspends, and returns early if its fiber
 // is cancelled. stop() and remove() may be called after a failed step.
@@ -12,11 +11,11 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "broker/client/admin/admin.h"
-#include "harness/systems/kafka/verify/final_read.h"
 #include "harness/systems/kafka/verify/recording.h"
 
 namespace faultline::harness::verify {
@@ -26,6 +25,12 @@ struct Resource {
   std::string kind;  // The kind is "topic" or "group".
   std::string name;
   std::string error{};  // The reason why the resource could not be removed.
+};
+
+struct FinalRead {
+  std::vector<TopicPartition> unread{};   // The partitions that were not read to their end.
+  std::string last_error{};               // The last error from an unread partition.
+  std::vector<TopicPartition> trimmed{};  // The partitions that no longer begin at offset 0.
 };
 
 class Verification {
@@ -46,11 +51,14 @@ class Verification {
   /// Errors: invalid_argument (the cluster denied a client access), timed_out, cancelled. The error
   /// detail identifies the client.
   Result<> start();
+  /// Ends the writer and the readers. It does not suspend.
+  void end_load();
   /// Ends the load, and waits until each group has committed all records of the topic.
   /// Errors: timed_out; cancelled. The detail names the group.
   Result<> let_groups_catch_up();
   /// Waits until the clients have finished their operations.
   void stop();
+  /// Tries until Plan::wait_max has passed.
   FinalRead read_to_end();
   /// Removes the groups and the topics. Returns: those that may still exist.
   std::vector<Resource> remove();
@@ -60,20 +68,27 @@ class Verification {
   Recording& recording() { return recording_; }
 
  private:
-  std::vector<TopicPartition> all_partitions() const;
   Result<> wait_for_leaders(Time deadline);
   Result<> form_groups(Time deadline);
   Result<> wait_until(const std::function<std::string()>& laggard, const char* complaint,
                       Time deadline);
-  void spawn(const std::string& name,
-             const std::function<void(Recording&, const std::string&)>& body);
+  void spawn(const std::string& name, const std::function<void(Env&)>& body);
+  /// Spawns a producer or a member.
+  template <class Kind>
+  void spawn(const std::string& name, const Kind& spec, std::int64_t index,
+             void (*body)(Env&, WorkloadState&, const Kind&, MemberLife&));
+  void watch_leaders();
 
   Plan plan_;
+  Scenario load_;
   Recording recording_;
   client::Admin admin_;
   std::vector<Resource> made_;
+  std::vector<std::string> started_;  // The names of the clients.
+  std::set<std::string> running_;
+  std::uint32_t senders_ = Recording::writer_number + 1;
   TaskGroup clients_;
-  TaskGroup end_reader_;
+  TaskGroup observers_;
 };
 
 }  // namespace faultline::harness::verify

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "broker/client/consumer/consumer.h"
-#include "harness/run/client_pause.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "runtime/sync.h"
@@ -18,7 +17,7 @@ using checkers::OperationKind;
 
 class ConsumerLoad {
  public:
-  ConsumerLoad(Env& env, RunState& state, const Consumer& spec, const std::string& node,
+  ConsumerLoad(Env& env, WorkloadState& state, const Consumer& spec, const std::string& node,
                std::uint64_t starts)
       : env_(env),
         state_(state),
@@ -44,7 +43,7 @@ class ConsumerLoad {
         next_seek = sample_next_seek();
       }
       const Duration wait = pauses_.between(spec_.every.low, spec_.every.high);
-      if (!sleep_until(after(env_.clock.now(), within_run(state_.run, wait)))) return;
+      if (!sleep_until(after(env_.clock.now(), state_.within_workload(wait)))) return;
     }
   }
 
@@ -84,12 +83,13 @@ class ConsumerLoad {
     const OperationId operation = state_.recorder.invoke_poll(process_, state_.now());
     if (reads_committed()) state_.recorder.set_read_committed(operation);
     const client::ClientResult<client::Polled> polled =
-        consumer_.poll(within_run(state_.run, spec_.max_wait));
+        consumer_.poll(state_.within_workload(spec_.max_wait));
     if (!polled) {
       state_.fail_poll(operation, to_string(polled.error()));
       return false;
     }
 
+    if (polled->retrying) state_.note_retry(node_, *polled->retrying);
     std::string error;
     for (const client::PartitionError& failed : polled->errors) error = to_string(failed.error);
     check_resumption(polled->records);
@@ -186,7 +186,7 @@ class ConsumerLoad {
 
   // These members never change.
   Env& env_;
-  RunState& state_;
+  WorkloadState& state_;
   const Consumer& spec_;
   const std::string& node_;
   const std::int32_t process_;
@@ -205,7 +205,7 @@ class ConsumerLoad {
 
 }  // namespace
 
-void run_consumer(Env& env, RunState& state, const Consumer& spec, const std::string& node,
+void run_consumer(Env& env, WorkloadState& state, const Consumer& spec, const std::string& node,
                   std::uint64_t& starts) {
   ConsumerLoad(env, state, spec, node, starts++).run();
 }

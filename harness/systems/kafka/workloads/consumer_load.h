@@ -3,13 +3,13 @@
 
 #include <string>
 
-#include "harness/systems/kafka/run_state.h"
+#include "harness/systems/kafka/workloads/workload_state.h"
 #include "runtime/env.h"
 
 namespace faultline::harness {
 
 /// Runs one consumer node until the workload stops. `starts` counts the node's starts.
-void run_consumer(Env& env, RunState& state, const Consumer& spec, const std::string& node,
+void run_consumer(Env& env, WorkloadState& state, const Consumer& spec, const std::string& node,
                   std::uint64_t& starts);
 
 }  // namespace faultline::harness

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "broker/client/config.h"
-#include "harness/systems/kafka/workloads/client_history.h"
+#include "harness/systems/kafka/workloads/workload_state.h"
 #include "runtime/env.h"
 
 namespace faultline::harness {
@@ -48,7 +48,7 @@ class EndReader {
   };
 
   /// `history` outlives this object.
-  explicit EndReader(ClientHistory& history) : history_(history) {}
+  explicit EndReader(WorkloadState& history) : history_(history) {}
 
   /// Suspends until the fiber is cancelled.
   void run(Env& env, const Options& options);
@@ -80,7 +80,7 @@ class EndReader {
   Moment now();
   std::vector<Read> reads_for(const checkers::LogHistory& history) const;
 
-  ClientHistory& history_;
+  WorkloadState& history_;
   std::uint64_t moments_ = 0;
   std::vector<Read> reads_;
   bool knows_epochs_ = false;

@@ -12,7 +12,7 @@ constexpr Duration commit_retry_pause = 100ms;  // retry.backoff.ms
 
 class GroupLoad {
  public:
-  GroupLoad(Env& env, RunState& state, const Group& spec, MemberLife& life)
+  GroupLoad(Env& env, WorkloadState& state, const Group& spec, MemberLife& life)
       : clock_(env.clock),
         state_(state),
         spec_(spec),
@@ -53,19 +53,14 @@ class GroupLoad {
     const std::int32_t generation = member_.generation();
     const bool may_commit_early = mode_ == CommitMode::before || mode_ == CommitMode::background;
     if (mode_ == CommitMode::before && clock_.now() >= next_commit_) commit();
-    if (!may_commit_early) record_poll(records, generation);
+    if (!may_commit_early) member_.record_poll(records, generation);
 
     is_working_ = true;
     member_.spend(spec_.work);
     is_working_ = false;
     work_done_.notify_all();
 
-    if (may_commit_early) record_poll(records, generation);
-  }
-
-  void record_poll(const std::vector<client::ConsumerRecord>& records, std::int32_t generation) {
-    const checkers::OperationId poll = member_.record_poll(records, generation);
-    if (member_.reads_committed()) state_.recorder.set_read_committed(poll);
+    if (may_commit_early) member_.record_poll(records, generation);
   }
 
   void commit_by_timer() {
@@ -111,7 +106,7 @@ class GroupLoad {
 
   // These members never change.
   Clock& clock_;
-  RunState& state_;
+  WorkloadState& state_;
   const Group& spec_;
   const CommitMode mode_;
   // These members change, and exist only in memory.
@@ -126,11 +121,11 @@ class GroupLoad {
 
 }  // namespace
 
-void run_group_member(Env& env, RunState& state, const Group& spec, MemberLife& life) {
+void run_group_member(Env& env, WorkloadState& state, const Group& spec, MemberLife& life) {
   GroupLoad(env, state, spec, life).run();
 }
 
-void demand_progress_of_groups(RunState& state) {
+void demand_progress_of_groups(WorkloadState& state) {
   for (const Members* group : groups_of(state.scenario)) {
     if (state.groups.shares.contains(group->name)) continue;
     for (const TopicPartition& partition :

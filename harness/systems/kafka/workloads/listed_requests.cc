@@ -14,10 +14,9 @@ protocol::ApiKey first_request_of(GroupProtocol protocol) {
 
 }  // namespace
 
-std::vector<GroupProtocol> listed_protocols(const RunState& state, const Members& members) {
+std::vector<GroupProtocol> listed_protocols(const WorkloadState& state, const Members& members) {
   std::vector<GroupProtocol> listed = members.protocols;
-  std::erase_if(listed,
-                [&](GroupProtocol one) { return !state.view->lists(first_request_of(one)); });
+  std::erase_if(listed, [&](GroupProtocol one) { return !state.lists(first_request_of(one)); });
   return listed;
 }
 
@@ -27,7 +26,7 @@ std::string unlisted_request_of_clients(const RunState& state) {
   const auto need = [&](const std::string& client,
                         std::initializer_list<protocol::ApiKey> requests) {
     for (const protocol::ApiKey request : requests) {
-      if (refusal.empty() && !state.view->lists(request))
+      if (refusal.empty() && !state.lists(request))
         refusal =
             fmt::format("the brokers do not list {}, which {} needs", to_string(request), client);
     }

@@ -2,9 +2,6 @@
 
 #include <algorithm>
 
-#include "broker/catalog/counters.h"
-#include "harness/run/client_pause.h"
-#include "harness/systems/kafka/spec/server_settings.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/listed_requests.h"
 #include "runtime/sync.h"
@@ -12,6 +9,7 @@
 namespace faultline::harness {
 namespace {
 
+using checkers::OperationKind;
 using checkers::Outcome;
 using protocol::ErrorCode;
 
@@ -22,26 +20,6 @@ constexpr std::size_t catching_up_records = 500;  // This limit applies to each 
 constexpr int requests_of_a_call = 3;  // This many requests may time out before the call fails.
 // The Java client's default.api.timeout.ms and max.block.ms.
 constexpr Duration java_call_time = 60s;
-
-// Returns whether the error means that a coordinator or a leader has fenced the client.
-bool is_fencing(ErrorCode code) {
-  switch (code) {
-    case ErrorCode::illegal_generation:
-    case ErrorCode::unknown_member_id:
-    case ErrorCode::rebalance_in_progress:
-    case ErrorCode::stale_member_epoch:
-    case ErrorCode::fenced_member_epoch:
-    case ErrorCode::fenced_instance_id:
-    case ErrorCode::unreleased_instance_id:
-    case ErrorCode::group_max_size_reached:
-    case ErrorCode::producer_fenced:
-    case ErrorCode::invalid_producer_epoch:
-    case ErrorCode::invalid_txn_state:
-    case ErrorCode::transaction_abortable:
-    case ErrorCode::out_of_order_sequence_number: return true;
-    default: return false;
-  }
-}
 
 bool refuses_admission(ErrorCode code) {
   return code == ErrorCode::group_max_size_reached || code == ErrorCode::unreleased_instance_id ||
@@ -69,54 +47,10 @@ bool lacks_assignor(const Members& spec, ErrorCode code) {
          std::ranges::count(spec.protocols, GroupProtocol::cooperative) > 0;
 }
 
-// Kafka does not sync the offsets topic, so a power loss can erase a whole group.
-bool has_lost_group(const RunState& state, ErrorCode code) {
-  return code == ErrorCode::group_id_not_found &&
-         (is_like_kafka(state.scenario) || state.has_lost_cluster());
-}
-
-// Returns whether an expired transactional id could explain the error. Clock steps count, because a
-// coordinator measures idle time on its wall clock.
-bool has_id_expired(const RunState& state, ErrorCode code) {
-  if (code != ErrorCode::invalid_producer_id_mapping) return false;
-  if (state.has_lost_cluster()) return true;
-  // When its epochs are used up, an id gets another producer, and forgets a fenced one.
-  if (state.run.skips(
-          first_value(counters::transaction_epoch, 0) != 0,
-          "refusals of unknown producers in runs that use up the epochs of transactional ids"))
-    return true;
-  Duration steps{};
-  for (const FaultSpec& fault : state.scenario.faults) {
-    if (fault.kind == FaultKind::clock_step) steps += std::chrono::abs(fault.by->low);
-  }
-  return steps + state.run.world.now().time_since_epoch() >=
-         std::chrono::milliseconds(server_number(state.scenario, "transactional.id.expiration.ms"));
-}
-
-// Returns whether the topic's settings have a limit that can refuse a record of the workload.
-bool is_refused_by_limit(const Scenario& scenario, ErrorCode code) {
-  const auto is_stated = [&](std::string_view key, std::string_view broker_key) {
-    return std::ranges::any_of(spec_of(scenario).topics, [&](const Topic& topic) {
-      const std::vector<std::string_view> values =
-          topic_values(scenario, topic.name, key, broker_key, "");
-      return values.size() > 1 || !values.front().empty();
-    });
-  };
-  switch (code) {
-    case ErrorCode::invalid_timestamp:
-      return limits_future_timestamps(scenario) ||
-             is_stated("message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms") ||
-             is_stated("message.timestamp.after.max.ms", "log.message.timestamp.after.max.ms");
-    case ErrorCode::message_too_large: return is_stated("max.message.bytes", "message.max.bytes");
-    case ErrorCode::record_list_too_large: return is_stated("segment.bytes", "log.segment.bytes");
-    default: return false;
-  }
-}
-
 // The first member subscribes to all topics, so that the group must consume all of them. The other
 // members keep their subscriptions across restarts, because a classic group does not notice when a
 // static member returns with a different subscription.
-std::vector<std::string> sample_topics(const RunState& state, const Members& spec,
+std::vector<std::string> sample_topics(const WorkloadState& state, const Members& spec,
                                        const MemberLife& life) {
   std::vector<std::string> topics = topics_read_by(state.scenario, spec);
   if (!spec.subsets || life.index == 0) return topics;
@@ -129,7 +63,7 @@ std::vector<std::string> sample_topics(const RunState& state, const Members& spe
 
 }  // namespace
 
-void BegunCommit::complete(RunState& state, Outcome outcome, std::string_view error) const {
+void BegunCommit::complete(WorkloadState& state, Outcome outcome, std::string_view error) const {
   state.recorder.complete(operation, state.now(), outcome, error);
   if (outcome != Outcome::ok) return;
   for (const auto& [partition, offset] : offsets)
@@ -145,14 +79,14 @@ void BegunCommit::complete(RunState& state, Outcome outcome, std::string_view er
   });
 }
 
-Member::Member(Env& env, RunState& state, const Members& spec, const ClientTimes& times,
+Member::Member(Env& env, WorkloadState& state, const Members& spec, const ClientTimes& times,
                MemberLife& life)
-    : RecordedMember(state, spec.name, life.process ? *life.process : state.new_process(life.node)),
-      env_(env),
+    : env_(env),
       state_(state),
       spec_(spec),
       times_(times),
       life_(life),
+      process_(life.process ? *life.process : state.new_process(life.node)),
       source_(state.client_source(life.node).child(std::to_string(life.starts++))),
       topics_(sample_topics(state, spec, life)),
       pauses_(stream("pause")),
@@ -266,7 +200,7 @@ Time Member::deadline() const {
 }
 
 void Member::rest(const Range<Duration>& time) {
-  const Duration wait = within_run(state_.run, pauses_.between(time.low, time.high));
+  const Duration wait = state_.within_workload(pauses_.between(time.low, time.high));
   if (!sleep_until(after(env_.clock.now(), wait))) cancelled_ = true;
 }
 
@@ -283,19 +217,41 @@ bool Member::can_pay() const {
   });
 }
 
+void Member::record_poll(std::span<const client::ConsumerRecord> records,
+                         std::int32_t in_generation) {
+  const checkers::OperationId poll = state_.recorder.invoke_poll(process_, state_.now());
+  state_.recorder.set_group(poll, spec_.name, in_generation);
+  state_.complete_poll(poll, state_.polled(records));
+  if (reads_committed()) state_.recorder.set_read_committed(poll);
+}
+
 BegunCommit Member::begin_commit() {
   const client::Offsets offsets = consumer_->positions();
-  return {.operation = invoke_commit(offsets),
-          .group = group_,
+  std::vector<checkers::LogRecord> records;
+  for (const auto& [partition, offset] : offsets)
+    records.push_back({state_.history_partition(partition), offset});
+  const checkers::OperationId commit =
+      state_.recorder.invoke_positioning(OperationKind::commit, process_, state_.now(), records);
+  state_.recorder.set_group(commit, spec_.name, generation());
+  return {.operation = commit,
+          .group = spec_.name,
           .offsets = offsets,
           .after_healing = state_.stopping};
 }
 
 client::ClientResult<client::Offsets> Member::fetch_offsets(
     const client::PartitionSet& partitions) {
+  const checkers::OperationId fetch =
+      state_.recorder.invoke_listing(OperationKind::offset_fetch, process_, state_.now());
+  state_.recorder.set_group(fetch, spec_.name);
   client::ClientResult<client::Offsets> offsets =
-      fetch_committed(partitions, after(env_.clock.now(), times_.request));
-  if (!offsets) note(offsets.error());
+      consumer_->committed(partitions, after(env_.clock.now(), times_.request));
+  if (offsets) {
+    state_.recorder.complete_listing(fetch, state_.now(), Outcome::ok,
+                                     state_.listed(partitions, *offsets));
+  } else {
+    state_.recorder.complete_listing(fetch, state_.now(), Outcome::fail, {}, note(offsets.error()));
+  }
   return offsets;
 }
 
@@ -313,7 +269,7 @@ client::ClientResult<client::Positions> Member::find_positions(
     positions[partition] =
         jumps ? client::Position::latest() : client::Position::offset(offsets[partition]);
   }
-  record_seek(state_.listed(partitions, offsets));
+  state_.record_positioning(OperationKind::seek, process_, state_.listed(partitions, offsets));
   return positions;
 }
 
@@ -330,22 +286,9 @@ void Member::recover(const client::PartitionError& failed) {
     if (!starts || starts->at(failed.partition) <= failed.position) return;
     next = starts->at(failed.partition);
   }
-  record_seek(state_.positions_in(failed.partition, next));
+  state_.record_positioning(OperationKind::seek, process_,
+                            state_.positions_in(failed.partition, next));
   consumer_->reader().seek(failed.partition, client::Position::offset(next));
-}
-
-std::string note_error(RunState& state, const std::string& node, const client::ClientError& error) {
-  state.groups.fenced_calls +=
-      error.code == ErrorCode::producer_fenced || error.code == ErrorCode::invalid_producer_epoch;
-  if (error.is_transport()) {
-    state.check_error(node, error);
-  } else if (!error.retriable() && !is_fencing(error.code)) {
-    const bool is_expected = has_lost_group(state, error.code) ||
-                             has_id_expired(state, error.code) ||
-                             is_refused_by_limit(state.scenario, error.code);
-    if (!is_expected) state.unexpected_error_at(node, error);
-  }
-  return to_string(error);
 }
 
 std::string Member::note(const client::ClientResult<>& result) {
@@ -354,8 +297,22 @@ std::string Member::note(const client::ClientResult<>& result) {
   const bool is_kept_out =
       lacks_assignor(spec_, error.code) || keeps_protocol(state_.scenario, spec_, error.code);
   if (is_kept_out || refuses_admission(error.code)) life_.refusal = to_string(error);
-  return state_.groups.last_errors[spec_.name] =
-             is_kept_out ? to_string(error) : note_error(state_, life_.node, error);
+  if (!is_kept_out) state_.check_coordinator_error(life_.node, error);
+  return state_.groups.last_errors[spec_.name] = to_string(error);
+}
+
+void Member::record_subscription(const std::vector<TopicPartition>& partitions) {
+  const std::vector<checkers::LogRecord> listed =
+      state_.listed({partitions.begin(), partitions.end()});
+  state_.recorder.set_group(state_.record_positioning(OperationKind::subscribe, process_, listed),
+                            spec_.name);
+}
+
+void Member::record_rebalance(const client::PartitionSet& owned, std::int32_t new_generation) {
+  const checkers::OperationId rebalance =
+      state_.recorder.invoke_listing(OperationKind::rebalance, process_, state_.now());
+  state_.recorder.set_group(rebalance, spec_.name, new_generation);
+  state_.recorder.complete_listing(rebalance, state_.now(), Outcome::ok, state_.listed(owned));
 }
 
 void Member::record_owned() {

@@ -11,9 +11,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/systems/kafka/run_state.h"
+#include "broker/client/consumer/group_consumer.h"
 #include "harness/systems/kafka/spec/like.h"
-#include "harness/systems/kafka/workloads/recorded_member.h"
+#include "harness/systems/kafka/workloads/workload_state.h"
 
 namespace faultline::harness {
 
@@ -24,14 +24,10 @@ struct BegunCommit {
   client::Offsets offsets;
   bool after_healing = false;
 
-  void complete(RunState& state, checkers::Outcome outcome, std::string_view error) const;
+  void complete(WorkloadState& state, checkers::Outcome outcome, std::string_view error) const;
 };
 
-/// Reports an error of a coordinator or of a transaction as unexpected, if neither a fault nor the
-/// settings explain it. Returns: the error's text.
-std::string note_error(RunState& state, const std::string& node, const client::ClientError& error);
-
-class Member : public RecordedMember {
+class Member {
  public:
   struct Work {
     // Processes the records of one poll. The list may be empty.
@@ -41,7 +37,7 @@ class Member : public RecordedMember {
     std::function<void()> beside{};
   };
 
-  Member(Env& env, RunState& state, const Members& spec, const ClientTimes& times,
+  Member(Env& env, WorkloadState& state, const Members& spec, const ClientTimes& times,
          MemberLife& life);
 
   /// Returns when the group has committed everything that is required.
@@ -49,6 +45,8 @@ class Member : public RecordedMember {
 
   // The callbacks of Work use the following functions.
 
+  client::GroupConsumer& consumer() { return *consumer_; }
+  std::int32_t generation() const { return consumer_->identity().generation; }
   const ClientTimes& times() const { return times_; }
   bool reads_committed() const { return spec_.isolation == Isolation::read_committed; }
   RandomStream stream(std::string_view name) const { return source_.stream(name); }
@@ -61,6 +59,9 @@ class Member : public RecordedMember {
   /// Returns whether committing the current positions would reach an offset that the group is
   /// required to commit.
   bool can_pay() const;
+  /// Records a poll as instantaneous, so that any rebalances during the poll precede its records in
+  /// the history.
+  void record_poll(std::span<const client::ConsumerRecord> records, std::int32_t in_generation);
   /// Begins a commit of the current positions.
   BegunCommit begin_commit();
   client::ClientResult<client::Offsets> fetch_offsets(const client::PartitionSet& partitions);
@@ -76,16 +77,21 @@ class Member : public RecordedMember {
   client::ClientResult<client::Positions> find_positions(const client::PartitionSet& partitions);
   void recover(const client::PartitionError& failed);
   void record_owned();
+  /// An empty list records that the member leaves its group.
+  void record_subscription(const std::vector<TopicPartition>& partitions);
+  void record_rebalance(const client::PartitionSet& owned, std::int32_t new_generation);
 
   // These members never change.
   Env& env_;
-  RunState& state_;
+  WorkloadState& state_;
   const Members& spec_;
   const ClientTimes times_;
   MemberLife& life_;
+  const std::int32_t process_;
   const RandomSource source_;
   const std::vector<std::string> topics_;
   // These members change, and exist only in memory.
+  client::GroupConsumer* consumer_ = nullptr;  // It is null while the member is not in the group.
   RandomStream pauses_;
   RandomStream stays_;
   std::uint64_t joins_ = 0;

@@ -27,7 +27,7 @@ struct BegunTransaction {
   std::optional<BegunCommit> commit;
   bool may_commit = false;  // Whether the client has requested a commit.
 
-  void complete(RunState& state, Outcome outcome, std::string_view error) const {
+  void complete(WorkloadState& state, Outcome outcome, std::string_view error) const {
     if (commit.has_value()) commit->complete(state, outcome, error);
     state.recorder.complete_txn(operation, state.now(), outcome, offsets, polled.records, error,
                                 polled.attributes);
@@ -37,7 +37,7 @@ struct BegunTransaction {
 
 class PipelineLoad {
  public:
-  PipelineLoad(Env& env, RunState& state, const Pipeline& spec, MemberLife& life)
+  PipelineLoad(Env& env, WorkloadState& state, const Pipeline& spec, MemberLife& life)
       : clock_(env.clock),
         state_(state),
         spec_(spec),
@@ -63,20 +63,19 @@ class PipelineLoad {
   client::ProducerConfig producer_config() const {
     client::ProducerConfig config;
     config.cluster = state_.application_config(life_.node, member_.times().request);
-    // A batch must fit into a segment, and scenarios use small segments.
-    config.batch_bytes = static_cast<std::size_t>(
-        std::min<std::int64_t>(1024, batch_limit(state_.scenario, spec_.to)));
+    // A batch must fit into a segment, and scenarios use small segments. A member that polls
+    // thousands of records would not keep up with such batches.
+    const std::int64_t wanted = std::clamp<std::int64_t>(spec_.batch, 1024, 16384);
+    config.batch_bytes =
+        static_cast<std::size_t>(std::min(wanted, batch_limit(state_.scenario, spec_.to)));
     config.delivery_timeout = config.block_max =
         std::max(member_.times().delivery, member_.times().request);
     return config;
   }
 
   client::TransactionConfig transaction_config() const {
-    const std::vector<std::int64_t> versions = transaction_versions_of(state_.scenario, spec_);
-    const std::int64_t version =
-        member_.stream("version").pick(std::span<const std::int64_t>(versions));
     return {transactional_id_of(spec_, life_.index), member_.times().transaction,
-            static_cast<std::int16_t>(version)};
+            state_.transaction_version(spec_, member_.stream("version"))};
   }
 
   void process(const std::vector<client::ConsumerRecord>& records) {
@@ -129,7 +128,7 @@ class PipelineLoad {
       if (spec_.keys > 0)
         known.key =
             static_cast<std::int64_t>(targets_.below(static_cast<std::uint64_t>(spec_.keys)));
-      if (spec_.keys > 0) known.timestamp = state_.run.since_begin(state_.now());
+      if (spec_.keys > 0) known.timestamp = state_.since_begin();
       const client::ProducerRecord& result =
           begun.results.emplace_back(make_result(number, known.key));
       sent.push_back({state_.history_partition({result.topic, *result.partition}),
@@ -187,7 +186,7 @@ class PipelineLoad {
 
   // These members never change.
   Clock& clock_;
-  RunState& state_;
+  WorkloadState& state_;
   const Pipeline& spec_;
   MemberLife& life_;
   const std::vector<TopicPartition> partitions_;  // The partitions that the pipeline writes to.
@@ -200,7 +199,7 @@ class PipelineLoad {
 
 }  // namespace
 
-void run_pipeline_member(Env& env, RunState& state, const Pipeline& spec, MemberLife& life) {
+void run_pipeline_member(Env& env, WorkloadState& state, const Pipeline& spec, MemberLife& life) {
   if (life.close_transaction) std::exchange(life.close_transaction, nullptr)();
   PipelineLoad(env, state, spec, life).run();
 }

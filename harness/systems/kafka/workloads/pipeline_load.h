@@ -7,12 +7,12 @@
 // process has ended.
 #pragma once
 
-#include "harness/systems/kafka/run_state.h"
+#include "harness/systems/kafka/workloads/workload_state.h"
 #include "runtime/env.h"
 
 namespace faultline::harness {
 
 /// Runs one member's node. Returns when the workload is over and the pipeline has caught up.
-void run_pipeline_member(Env& env, RunState& state, const Pipeline& spec, MemberLife& life);
+void run_pipeline_member(Env& env, WorkloadState& state, const Pipeline& spec, MemberLife& life);
 
 }  // namespace faultline::harness

@@ -1,16 +1,15 @@
 #include "harness/systems/kafka/workloads/producer_load.h"
 
 #include <algorithm>
+#include <deque>
 #include <memory>
+#include <utility>
 
 #include "broker/client/producer/producer.h"
 #include "broker/client/producer/transactional_producer.h"
 #include "broker/protocol/partitioner.h"
-#include "harness/run/client_pause.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
-#include "harness/systems/kafka/topics/retained_topics.h"
-#include "harness/systems/kafka/workloads/member.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
 #include "runtime/sync.h"
@@ -21,6 +20,9 @@ namespace {
 using checkers::LogRecord;
 using checkers::OperationId;
 using checkers::Outcome;
+
+// A producer with a `rate` that falls further behind than this does not catch up with a burst.
+constexpr Duration schedule_lag_max = 100ms;
 
 std::int16_t acks_of(Acks acks) {
   switch (acks) {
@@ -33,7 +35,7 @@ std::int16_t acks_of(Acks acks) {
 
 class ProducerLoad {
  public:
-  ProducerLoad(Env& env, RunState& state, const Producer& spec, MemberLife& life)
+  ProducerLoad(Env& env, WorkloadState& state, const Producer& spec, MemberLife& life)
       : env_(env),
         state_(state),
         spec_(spec),
@@ -55,9 +57,8 @@ class ProducerLoad {
     if (spec.transactional) {
       transactions_.emplace(
           env, config_for(codecs_.pick(std::span<const Codec>(spec.codecs))),
-          client::TransactionConfig{
-              node_, times_.transaction,
-              static_cast<std::int16_t>(transaction_versions_of(state.scenario, {}).front())});
+          client::TransactionConfig{node_, times_.transaction,
+                                    state.transaction_version({}, stream("version"))});
     }
     for (const Codec codec : spec.transactional ? std::vector<Codec>() : spec.codecs)
       producers_.push_back(
@@ -66,12 +67,12 @@ class ProducerLoad {
   }
 
   void run() {
-    const auto limit = static_cast<std::uint64_t>(spec_.sends);
     const Duration idle =
-        after(state_.run.began(), std::min(spec_.from, state_.scenario.duration)) - state_.now();
+        after(state_.began(), std::min(spec_.from, state_.scenario.duration)) - state_.now();
     if (idle > 0s && !sleep_until(after(env_.clock.now(), idle))) return;
+    if (spec_.rate > 0) return send_at_rate();
 
-    for (std::uint64_t sends = 0; !state_.stopping && (limit == 0 || sends < limit); ++sends) {
+    for (std::uint64_t sends = 0; may_send(sends); ++sends) {
       if (!slots_.acquire() || !pause()) return;
       if (state_.stopping) break;
       if (transactions_) {
@@ -89,6 +90,34 @@ class ProducerLoad {
   }
 
  private:
+  bool may_send(std::uint64_t sends) const {
+    return !state_.stopping && (spec_.sends == 0 || std::cmp_less(sends, spec_.sends));
+  }
+
+  // Each partition has its own sends in flight, so that one without a leader does not stop the
+  // others. The producer settles a partition's records in order, so one fiber waits for all of
+  // them.
+  void send_at_rate() {
+    const Duration interval = Duration(1s) / spec_.rate;
+    under_way_.resize(partitions_.size());
+    Time due = env_.clock.now();
+    for (std::uint64_t turn = 0; may_send(turn); ++turn) {
+      std::deque<Sent>& queue = under_way_[turn_ = turn % partitions_.size()];
+      if (std::ssize(queue) < spec_.in_flight) {
+        queue.push_back(send_batch());
+        if (queue.size() == 1) {
+          sends_.spawn("load.send", [this, &queue] {
+            for (; !queue.empty(); queue.pop_front()) complete(queue.front());
+          });
+        }
+      }
+      if (turn + 1 < partitions_.size()) continue;  // Each partition gets its first send at once.
+      due = std::max(due + interval, env_.clock.now() - schedule_lag_max);
+      if (!(due > env_.clock.now() ? sleep_until(due) : yield())) return;
+    }
+    sends_.join();
+  }
+
   // A restarted client gets new random values, because the stream's name includes the number of
   // records sent so far.
   RandomStream stream(std::string_view what) const {
@@ -127,7 +156,7 @@ class ProducerLoad {
     const std::int64_t batch_bytes =
         spec_.in_flight > 1 ? value_bytes : spec_.batch.high * (value_bytes + record_overhead_max);
     // A producer that lingers collects the records of several sends, up to Kafka's batch.size.
-    const bool collects = times.linger > 0s || is_like_kafka(state_.scenario);
+    const bool collects = times.linger > 0s || spec_.rate > 0 || is_like_kafka(state_.scenario);
     config.batch_bytes =
         std::max(static_cast<std::size_t>(batch_bytes), collects ? config.batch_bytes : 0);
     config.request_bytes_max = std::max(config.request_bytes_max, config.batch_bytes * 2);
@@ -136,7 +165,7 @@ class ProducerLoad {
 
   bool pause() {
     const Duration wait = pauses_.between(spec_.every.low, spec_.every.high);
-    return sleep_until(after(env_.clock.now(), within_run(state_.run, wait))).has_value();
+    return sleep_until(after(env_.clock.now(), state_.within_workload(wait))).has_value();
   }
 
   struct Target {
@@ -155,10 +184,12 @@ class ProducerLoad {
 
   // The partition of a key is a guess, because the producer may know another number of partitions.
   Target sample_target() {
-    const auto& any = targets_.pick(std::span<const TopicPartition>(partitions_));
+    const TopicPartition& any = spec_.rate > 0
+                                    ? partitions_[turn_]
+                                    : targets_.pick(std::span<const TopicPartition>(partitions_));
     if (spec_.keys == 0) {
-      const bool exists = state_.run.since_begin(state_.now()) - Time{} >=
-                          added_at(state_.scenario, any).value_or(Duration::min());
+      const bool exists =
+          state_.since_begin() - Time{} >= added_at(state_.scenario, any).value_or(Duration::min());
       return {.partition = {any.topic, exists ? any.partition : 0}, .key = {}};
     }
     const auto number =
@@ -187,7 +218,7 @@ class ProducerLoad {
       checkers::RecordAttributes& known = attributes.emplace_back();
       known.key = target.key_number;
       known.tombstone = spec_.tombstones.numerator != 0 && sizes_.chance(spec_.tombstones);
-      if (compacted_) known.timestamp = state_.run.since_begin(state_.now());
+      if (compacted_) known.timestamp = state_.since_begin();
     }
 
     sent.operation = transactions_ ? invoke_transaction(sent.records, attributes)
@@ -234,7 +265,7 @@ class ProducerLoad {
         .timestamp_ms = {}};
     label(record, env_.clock.wall_now());
     if (is_tombstone) make_tombstone(record, number);
-    if (notes_sizes_) note_size(state_, number, record, compresses_);
+    if (notes_sizes_) state_.note_size(number, record, compresses_);
     return record;
   }
 
@@ -301,7 +332,8 @@ class ProducerLoad {
     };
     const auto note = [this](const client::ClientResult<>& result) {
       if (result) return std::string();
-      return state_.groups.last_errors[node_] = note_error(state_, node_, result.error());
+      state_.check_coordinator_error(node_, result.error());
+      return state_.groups.last_errors[node_] = to_string(result.error());
     };
     if (!transactions_->is_ready() && !note(transactions_->init(deadline())).empty()) return;
     if (!note(transactions_->begin(deadline())).empty()) return;
@@ -309,7 +341,7 @@ class ProducerLoad {
     const Sent sent = send_batch();
     Responses got = await_responses(sent);
     const bool aborts = pauses_.chance(spec_.abort);
-    const Duration work = within_run(state_.run, pauses_.between(spec_.work.low, spec_.work.high));
+    const Duration work = state_.within_workload(pauses_.between(spec_.work.low, spec_.work.high));
     if (!sleep_until(after(env_.clock.now(), work))) return;
 
     state_.recorder.set_decided(sent.operation);
@@ -331,7 +363,7 @@ class ProducerLoad {
 
   // These members never change.
   Env& env_;
-  RunState& state_;
+  WorkloadState& state_;
   const Producer& spec_;
   MemberLife& life_;
   const std::string& node_;
@@ -348,19 +380,19 @@ class ProducerLoad {
   // Without idempotence, a retry may leave copies in a log that no client ever sees.
   const bool notes_sizes_ = !spec_.transactional &&
                             (is_idempotent(spec_) || state_.scenario.faults.empty()) &&
-                            std::ranges::any_of(state_.spec.topics, [this](const Topic& topic) {
-                              return retention_limits(state_, topic.name).bytes.has_value();
-                            });
+                            state_.needs_sizes();
   bool compresses_ = false;
   std::vector<std::unique_ptr<client::Producer>> producers_;   // There is one producer per codec.
   std::optional<client::TransactionalProducer> transactions_;  // It replaces `producers_`.
+  std::size_t turn_ = 0;                     // With a `rate`: the partition of the current send.
+  std::vector<std::deque<Sent>> under_way_;  // With a `rate`: each partition's sends in flight.
   Semaphore slots_;
   TaskGroup sends_;
 };
 
 }  // namespace
 
-void run_producer(Env& env, RunState& state, const Producer& spec, MemberLife& life) {
+void run_producer(Env& env, WorkloadState& state, const Producer& spec, MemberLife& life) {
   if (life.close_transaction) std::exchange(life.close_transaction, nullptr)();
   ProducerLoad(env, state, spec, life).run();
 }

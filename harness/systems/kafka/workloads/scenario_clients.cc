@@ -39,9 +39,9 @@ void ScenarioClients::add_group(const std::string& name, std::int64_t count,
   }
 }
 
-template <class Kind>
+template <class Kind, class State>
 void ScenarioClients::add_members(const Kind& spec,
-                                  void (*program)(Env&, RunState&, const Kind&, MemberLife&)) {
+                                  void (*program)(Env&, State&, const Kind&, MemberLife&)) {
   std::int64_t index = 0;
   add_group(spec.name, spec.count, [&](Client& client) {
     MemberLife& life = state_.groups.members[client.name];

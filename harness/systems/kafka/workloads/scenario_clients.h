@@ -49,8 +49,8 @@ class ScenarioClients {
 
   template <class MakeProgram>
   void add_group(const std::string& name, std::int64_t count, MakeProgram make_program);
-  template <class Kind>
-  void add_members(const Kind& spec, void (*program)(Env&, RunState&, const Kind&, MemberLife&));
+  template <class Kind, class State>
+  void add_members(const Kind& spec, void (*program)(Env&, State&, const Kind&, MemberLife&));
   bool have_ended(std::size_t clients) const;
   bool drain_share_groups();
 

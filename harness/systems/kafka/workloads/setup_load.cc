@@ -7,57 +7,40 @@
 #include <utility>
 
 #include "broker/client/admin/admin.h"
-#include "broker/client/consumer/consumer.h"
-#include "broker/client/producer/producer.h"
 #include "harness/programs/program_node.h"
 #include "harness/run/run.h"
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/topics/retained_topics.h"
 #include "harness/systems/kafka/workloads/final_checks.h"
-#include "harness/systems/kafka/workloads/payload.h"
-#include "harness/systems/kafka/workloads/record_number.h"
+#include "harness/systems/kafka/workloads/final_reader.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {
 namespace {
 
-using checkers::LogRecord;
-using checkers::OperationId;
-
 constexpr Duration between_attempts = 50ms;
-// A poll that finds only transaction markers waits this long and returns nothing.
-constexpr Duration final_poll_wait = 200ms;
-constexpr std::size_t monitor_bytes = 16;
 
-class FinalReader {
+// The final reads of a run, with the checks that need its scenario or its view of the cluster.
+class CheckingReader final : public FinalReader {
  public:
-  FinalReader(Env& env, RunState& state, const std::string& client, std::uint32_t number,
-              std::vector<TopicPartition> partitions, FinalReads& reads)
-      : env_(env),
+  CheckingReader(Env& env, RunState& state, const std::string& client, std::uint32_t number,
+                 FinalReads& reads)
+      : FinalReader(env, state, client, number, reads.last_error),
         state_(state),
-        number_(number),
-        partitions_(std::move(partitions)),
         reads_(reads),
-        process_(state.new_process(client)),
         admin_(env, state.cluster_config("final-reader", state.own_timeout()), "final"),
-        consumer_(env, consumer_config(state), "final"),
-        producer_(env, producer_config(state), "final"),
-        final_checks_(env, state) {
-    if (state.view->lists(protocol::ApiKey::init_producer_id))
-      state.idempotent_processes.push_back(process_);
-    state.name_sender(number, client);
-  }
+        final_checks_(env, state) {}
 
-  void run() {
-    for (const TopicPartition& partition : partitions_) {
+  void run(const std::vector<TopicPartition>& partitions) {
+    for (const TopicPartition& partition : partitions) {
       while (!write(partition)) {
         if (!sleep_until(after(env_.clock.now(), between_attempts))) return;
       }
       ++reads_.written;
     }
 
-    for (const TopicPartition& partition : partitions_) {
+    for (const TopicPartition& partition : partitions) {
       while (!read(partition)) {
         if (!sleep_until(after(env_.clock.now(), between_attempts))) return;
       }
@@ -77,84 +60,29 @@ class FinalReader {
   }
 
  private:
-  static client::ConsumerConfig consumer_config(const RunState& state) {
-    client::ConsumerConfig config;
-    config.cluster = state.cluster_config("final-reader", state.own_timeout());
-    config.offset_reset = client::OffsetReset::none;
-    if (!transactional_ids(state.scenario).empty())
-      config.isolation = client::Isolation::read_committed;
-    return config;
-  }
-  static client::ProducerConfig producer_config(const RunState& state) {
-    client::ProducerConfig config;
-    config.cluster = state.cluster_config("final-reader", state.own_timeout());
-    config.delivery_timeout = state.attempt_timeout();
-    config.block_max = state.attempt_timeout();
-    if (!state.view->lists(protocol::ApiKey::init_producer_id)) config.idempotence = false;
-    return config;
+  bool is_healed() const override { return true; }
+
+  void on_end_known(const TopicPartition& partition) override {
+    log_at_start_ = compacted_copy(partition);
+    records_.clear();
   }
 
-  // Records the error and returns false, so that callers can write `return failed(error)`.
-  bool failed(const client::ClientError& error) {
-    state_.check_error("final-reader", error);
-    reads_.last_error = to_string(error);
-    return false;
+  void on_records(std::vector<client::ConsumerRecord> records) override {
+    std::ranges::move(records, std::back_inserter(records_));
   }
 
-  bool write(const TopicPartition& partition) {
-    const std::int64_t value = record_number(number_, sent_++);
-    const std::vector<LogRecord> records{
-        {state_.history_partition(partition), checkers::no_offset, value}};
-    // In a compacted topic, the record gets a unique key.
-    std::vector<checkers::RecordAttributes> attributes;
-    if (compacts(state_.scenario, partition.topic)) attributes.push_back({.key = -1 - value});
-    const OperationId operation =
-        state_.recorder.invoke_send(process_, state_.now(), records, attributes);
-
-    client::ProducerRecord record{.topic = partition.topic,
-                                  .partition = partition.partition,
-                                  .key = {},
-                                  .value = make_payload(value, monitor_bytes),
-                                  .headers = {},
-                                  .timestamp_ms = {}};
-    if (!attributes.empty()) record.key = Slice::copy_of("final-" + std::to_string(value));
-    label(record, env_.clock.wall_now());
-    note_size(state_, value, record, /*is_compressed=*/false);
-
-    const client::ClientResult<client::Acknowledgement> sent =
-        producer_.send_and_wait(std::move(record));
-    state_.complete_send(operation, sent);
-    if (!sent) return failed(sent.error());
-
-    written_[partition] = sent->offset;
-    state_.acknowledged[partition][sent->offset] = value;
-    return true;
+  client::ClientResult<> on_end_reached(const TopicPartition& partition) override {
+    if (compacted_copy(partition) != log_at_start_)
+      return Error(Errc::closed, "the compacted log was replaced during the read");
+    return note_log_start(partition);
   }
 
-  // Returns the partition's end offset. A deposed leader may report a stale end, so the lookup is
-  // retried until the end is past this client's own record. If that never happens, the record is
-  // lost, and the lower end is returned so that the checkers see the loss.
-  client::ClientResult<std::int64_t> end_of(const TopicPartition& partition) {
-    const Time give_up = after(env_.clock.now(), state_.attempt_timeout());
-    for (;;) {
-      const auto ends = TRY(
-          consumer_.end_offsets({partition}, after(env_.clock.now(), state_.attempt_timeout())));
-      const std::int64_t end = ends.at(partition);
-      if (end > written_.at(partition)) return end;
-      if (has_transactions(state_.scenario, partition.topic)) return held_back_at(partition, end);
-      if (env_.clock.now() >= give_up) return end;
-      TRY(sleep_until(after(env_.clock.now(), between_attempts)));
-    }
-  }
-
-  // Handles a last stable offset that an open transaction holds back. This is acceptable while only
-  // a majority is healthy, because the coordinator may be frozen. After the faults have ended, it
-  // is an error.
-  client::ClientResult<std::int64_t> held_back_at(const TopicPartition& partition,
-                                                  std::int64_t last_stable) const {
-    if (!state_.stopping) return last_stable;
-    return Error(Errc::timed_out, "an open transaction holds " + to_string(partition) +
-                                      " at offset " + std::to_string(last_stable));
+  // These checks are skipped while other clients are active, because deletions and new records
+  // then change the brokers' responses.
+  client::ClientResult<> on_whole_read(const TopicPartition& partition) override {
+    if (!state_.stopping) return {};
+    const client::ClientResult<> asked = final_checks_.ask(partition, records_);
+    return asked || is_unlisted(asked.error()) ? client::ClientResult<>() : asked;
   }
 
   // Identifies the log that is being read, because the rules of compaction hold for one copy of it.
@@ -180,72 +108,6 @@ class FinalReader {
     return {};
   }
 
-  // Reads the whole partition as a single poll in the history. The end offset is determined during
-  // that poll.
-  bool read(const TopicPartition& partition) {
-    const checkers::PartitionIndex id = state_.history_partition(partition);
-    const OperationId operation = state_.invoke_final_read(process_, partition);
-    if (has_transactions(state_.scenario, partition.topic))
-      state_.recorder.set_read_committed(operation);
-    const auto give_up = [&](const client::ClientError& error) {
-      state_.fail_poll(operation, to_string(error));
-      return failed(error);
-    };
-
-    const client::ClientResult<std::int64_t> end = end_of(partition);
-    if (!end) return give_up(end.error());
-
-    const std::vector<ServedLog> log_at_start = compacted_copy(partition);
-    consumer_.assign({partition});
-    consumer_.seek(partition, client::Position::earliest());
-    PolledRecords given;
-    std::vector<client::ConsumerRecord> records;
-    bool stepped_over = false;
-    Time progress_by = after(env_.clock.now(), state_.attempt_timeout());
-    while (consumer_.position(partition).value_or(-1) < *end) {
-      client::ClientResult<client::Polled> polled = consumer_.poll(final_poll_wait);
-      if (!polled) return give_up(polled.error());
-
-      const bool is_from_old_topic =
-          std::ranges::any_of(polled->records, [&](const client::ConsumerRecord& record) {
-            return !state_.remade.is_newest(partition.topic, record.topic_id);
-          });
-      if (is_from_old_topic)
-        return give_up(Error(Errc::not_found, "a broker still has an older topic of that name"));
-
-      given = state_.polled(polled->records, std::move(given));
-      std::ranges::copy(polled->records, std::back_inserter(records));
-      if (!polled->records.empty()) progress_by = after(env_.clock.now(), state_.attempt_timeout());
-
-      for (const client::PartitionError& error : polled->errors) {
-        const bool is_lost = error.error.code == protocol::ErrorCode::corrupt_message &&
-                             !state_.spec.spare_last_copy;
-        if (error.position < 0 || !is_lost) return give_up(error.error);
-        reads_.last_error = to_string(error.error);
-        consumer_.seek(partition, client::Position::offset(error.position + 1));
-        stepped_over = true;
-      }
-      if (env_.clock.now() >= progress_by) {
-        return give_up(polled->retrying
-                           ? *polled->retrying
-                           : client::ClientError(Error(Errc::timed_out, "no record came")));
-      }
-    }
-
-    if (compacted_copy(partition) != log_at_start)
-      return give_up(Error(Errc::closed, "the compacted log was replaced during the read"));
-
-    if (const client::ClientResult<> noted = note_log_start(partition); !noted)
-      return give_up(noted.error());
-    state_.complete_poll(operation, given);
-    if (!stepped_over) state_.recorder.set_exact_end(operation, id, *end);
-    // Skip these checks while other clients are active, because deletions and new records then
-    // change the brokers' responses.
-    if (stepped_over || !state_.stopping) return true;
-    const client::ClientResult<> asked = final_checks_.ask(partition, records);
-    return asked || is_unlisted(asked.error()) || failed(asked.error());
-  }
-
   // Checks that the topic has the setting that was confirmed last. A stale value is tolerated until
   // `give_up`. Returns false if the check must be retried.
   bool check_setting(const std::string& topic, const std::string& key, Time give_up) {
@@ -266,20 +128,13 @@ class FinalReader {
   }
 
   // These members never change.
-  Env& env_;
   RunState& state_;
-  const std::uint32_t number_;
-  const std::vector<TopicPartition> partitions_;
   FinalReads& reads_;
-  const std::int32_t process_;
   // These members change, and exist only in memory.
   client::Admin admin_;
-  client::Consumer consumer_;
-  client::Producer producer_;
   FinalChecks final_checks_;
-  std::uint32_t sent_ = 0;
-  // The offset of the record that this client wrote to each partition.
-  std::map<TopicPartition, std::int64_t> written_;
+  std::vector<ServedLog> log_at_start_;  // The copy of the log at the start of the current read.
+  std::vector<client::ConsumerRecord> records_;  // Those of the current read.
 };
 
 client::NewTopic new_topic(const Scenario& scenario, const Topic& topic) {
@@ -444,8 +299,8 @@ void remake_topic(Env& env, RunState& state, client::Admin& admin, const std::st
 }
 
 void run_final_reads(Env& env, RunState& state, const std::string& client, std::uint32_t number,
-                     std::vector<TopicPartition> partitions, FinalReads& reads) {
-  FinalReader(env, state, client, number, std::move(partitions), reads).run();
+                     const std::vector<TopicPartition>& partitions, FinalReads& reads) {
+  CheckingReader(env, state, client, number, reads).run(partitions);
 }
 
 void run_metadata_changes(Env& env, RunState& state, std::int16_t replication, bool& done) {

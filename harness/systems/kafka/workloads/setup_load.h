@@ -31,7 +31,7 @@ struct FinalReads {
 /// gives, trying until it works. `client` is the client's name, and `number` distinguishes its
 /// records from the producers' records.
 void run_final_reads(Env& env, RunState& state, const std::string& client, std::uint32_t number,
-                     std::vector<TopicPartition> partitions, FinalReads& reads);
+                     const std::vector<TopicPartition>& partitions, FinalReads& reads);
 
 /// Creates a topic with `replication` replicas and deletes it again, retrying until that works.
 /// This proves that the metadata can be changed, and that this many brokers are unfenced. Sets

@@ -1,0 +1,171 @@
+#include "harness/systems/kafka/workloads/workload_state.h"
+
+#include <algorithm>
+
+#include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/spec/topic_settings.h"
+#include "harness/systems/kafka/workloads/payload.h"
+#include "harness/systems/kafka/workloads/record_number.h"
+
+namespace faultline::harness {
+
+checkers::Outcome history_outcome(const client::ClientResult<>& result) {
+  if (result) return checkers::Outcome::ok;
+  return result.error().definite ? checkers::Outcome::fail : checkers::Outcome::indefinite;
+}
+
+WorkloadState::WorkloadState(const Scenario& sampled, RandomSource random, bool are_brokers_visible)
+    : scenario(sampled),
+      spec(spec_of(sampled)),
+      sees_inside(are_brokers_visible),
+      random_(random) {}
+
+std::optional<std::int16_t> WorkloadState::transaction_version(const Pipeline& pipeline,
+                                                               RandomStream random) const {
+  if (pipeline.versions.empty() && !sees_inside && spec.like != Like::kafka_3) return std::nullopt;
+  const std::vector<std::int64_t> versions = transaction_versions_of(scenario, pipeline);
+  return static_cast<std::int16_t>(random.pick(std::span<const std::int64_t>(versions)));
+}
+
+checkers::PartitionIndex WorkloadState::history_partition(const TopicPartition& partition) {
+  if (remade.any()) return recorder.partition(remade.subject(partition));
+  const auto [entry, added] = partition_ids.try_emplace(partition);
+  if (added) entry->second = recorder.partition(partition);
+  return entry->second;
+}
+
+checkers::PartitionIndex WorkloadState::history_partition(const TopicPartition& partition,
+                                                          const Uuid& topic_id) {
+  return remade.any() ? recorder.partition(remade.subject(partition, topic_id))
+                      : history_partition(partition);
+}
+
+checkers::LogRecord WorkloadState::history_record(const client::ConsumerRecord& record) {
+  const Bytes payload = payload_of(record);
+  // Only the topic's settings excuse another timestamp than the producer's.
+  const bool is_restamped =
+      record.timestamp_is_append_time && has_append_time(scenario, record.partition.topic);
+  const std::optional<std::int64_t> number =
+      is_as_labelled(record, is_restamped) ? read_payload(payload) : std::nullopt;
+  const checkers::PartitionIndex partition = history_partition(record.partition, record.topic_id);
+  if (number) note_read(partition, *number);
+  return {partition, record.offset, number ? *number : number_of_garbage(payload)};
+}
+
+std::vector<checkers::LogRecord> WorkloadState::positions_in(const TopicPartition& partition,
+                                                             std::int64_t offset) {
+  const checkers::PartitionIndex newest = history_partition(partition);
+  std::vector<checkers::LogRecord> records{{newest, offset}};
+  if (!remade.any()) return records;
+  for (const auto& [id, name] : recorder.history().topic_partitions) {
+    if (id != newest && name == partition) records.push_back({id, offset});
+  }
+  return records;
+}
+
+// Producers address a topic by name. A record whose outcome was unknown when its topic was deleted
+// may have reached the recreated topic. In that case, the record also counts as sent to the new
+// topic.
+void WorkloadState::note_read(checkers::PartitionIndex partition, std::int64_t number) {
+  const auto sent = sent_to.find(number);
+  if (sent == sent_to.end() || sent->second.settled || sent->second.partition == partition) return;
+  if (!strays.insert({partition, number}).second) return;
+  const std::vector<checkers::LogRecord> records{{partition, checkers::no_offset, number}};
+  recorder.invoke_send(new_process(recorder.history().names.sender(number)), now(), records);
+}
+
+std::int32_t WorkloadState::new_process(const std::string& client) {
+  recorder.names().processes[next_process] = client;
+  return next_process++;
+}
+
+void WorkloadState::name_sender(std::uint32_t number, const std::string& client) {
+  recorder.names().senders[record_number(number, 0)] = client;
+}
+
+std::vector<TopicPartition> WorkloadState::partitions_of(
+    const std::vector<std::string>& topics) const {
+  std::vector<TopicPartition> partitions;
+  for (const Topic& topic : spec_of(scenario).topics) {
+    if (!topics.empty() && std::find(topics.begin(), topics.end(), topic.name) == topics.end())
+      continue;
+    for (std::int64_t i = 0; i < topic.partitions.high; ++i)
+      partitions.push_back({topic.name, static_cast<std::int32_t>(i)});
+  }
+  return partitions;
+}
+
+// In the worst case a record has a batch to itself, and its codec makes it larger.
+void WorkloadState::note_size(std::int64_t number, const client::ProducerRecord& record,
+                              bool is_compressed) {
+  constexpr std::size_t batch_header_bytes = 61;
+  constexpr std::size_t varint_bytes = 16;
+  constexpr std::size_t codec_frame_bytes = 64;
+  std::size_t bytes =
+      varint_bytes + client::text_of(record.key).size() + client::text_of(record.value).size();
+  for (const auto& header : record.headers)
+    bytes += 2 + header.key.size() + client::text_of(header.value).size();
+  if (is_compressed) bytes += bytes / 6 + codec_frame_bytes;
+  record_bytes[number] = static_cast<std::int32_t>(batch_header_bytes + bytes);
+}
+
+PolledRecords WorkloadState::polled(std::span<const client::ConsumerRecord> records,
+                                    PolledRecords earlier) {
+  for (const client::ConsumerRecord& record : records) {
+    earlier.records.push_back(history_record(record));
+    earlier.attributes.push_back({.producer = record.producer_id,
+                                  .sequence = record.sequence,
+                                  .epoch = record.producer_epoch});
+  }
+  return earlier;
+}
+
+std::vector<checkers::LogRecord> WorkloadState::listed(const client::PartitionSet& partitions,
+                                                       const client::Offsets& offsets) {
+  std::vector<checkers::LogRecord> records;
+  for (const TopicPartition& partition : partitions) {
+    const auto found = offsets.find(partition);
+    records.push_back({history_partition(partition),
+                       found == offsets.end() ? checkers::no_offset : found->second});
+  }
+  return records;
+}
+
+checkers::OperationId WorkloadState::record_positioning(
+    checkers::OperationKind kind, std::int32_t process,
+    std::span<const checkers::LogRecord> partitions) {
+  const checkers::OperationId operation =
+      recorder.invoke_positioning(kind, process, now(), partitions);
+  recorder.complete(operation, now(), checkers::Outcome::ok);
+  return operation;
+}
+
+// Records an assign to offset 0 first, so that a repeated final read does not count as a
+// continuation of the previous one.
+checkers::OperationId WorkloadState::invoke_final_read(std::int32_t process,
+                                                       const TopicPartition& partition) {
+  record_positioning(checkers::OperationKind::assign, process,
+                     listed({partition}, {{partition, 0}}));
+  return recorder.invoke_poll(process, now(), /*final_read=*/true);
+}
+
+void WorkloadState::complete_poll(checkers::OperationId poll, const PolledRecords& given,
+                                  std::string_view error) {
+  recorder.complete_poll(poll, now(), checkers::Outcome::ok, given.records, error,
+                         given.attributes);
+}
+
+void WorkloadState::fail_poll(checkers::OperationId poll, std::string_view error) {
+  recorder.complete_poll(poll, now(), checkers::Outcome::fail, {}, error);
+}
+
+void WorkloadState::complete_send(checkers::OperationId send,
+                                  const client::ClientResult<client::Acknowledgement>& result) {
+  if (result)
+    return recorder.complete_send(send, now(), checkers::Outcome::ok,
+                                  std::span(&result->offset, 1));
+  recorder.complete_send(send, now(), history_outcome(result.error()), {},
+                         to_string(result.error()));
+}
+
+}  // namespace faultline::harness
