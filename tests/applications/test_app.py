@@ -637,7 +637,7 @@ class SavedFailure(AppCase):
         second = '[[fault]]\nat = "1s"\nkind = "stop"\nnode = "actor"\nwhen = "after EndTxn"\n'
         saved.write_text(saved.read_text().replace("[checks]", second + "[checks]"))
         told = self.call(6, "run", "saved.toml").text
-        self.assertIn("no stop was injected", told)
+        self.assertIn("fault[1] (stop at 1s) was not injected", told)
         self.assertIn("Run `faultline app` again", told)
 
 

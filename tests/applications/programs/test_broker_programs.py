@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from support.program import FAULTLINE, faultline
+from support.program import FAULTLINE, ROOT, faultline
 
 pytestmark = [pytest.mark.ci, pytest.mark.usefixtures("folder")]
 
@@ -76,7 +76,8 @@ def test_brokers_that_do_not_list_each_other_have_tested_nothing():
     alone = [str(FAULTLINE), "broker", "--io=epoll", "--data={{data}}", "--listen={{name}}:9092"]
     broker = f"cluster.brokers = 2\ncluster.program.command = {json.dumps(alone)}\n"
     broker += "cluster.program.ready.port = 9092"
-    assert "lists 1 of the 2 brokers" in text_of(1, CLIENTS + broker, "--set=liveness.bound=2s")
+    broker += '\ncluster.program.ready.within = "2s"'
+    assert "lists 1 of the 2 brokers" in text_of(1, CLIENTS + broker)
 
 
 @pytest.mark.parametrize("like", ["", 'like = "kafka-4"'])
@@ -89,7 +90,7 @@ def test_a_broker_that_takes_no_settings_gets_no_short_sessions(like):
 
 def test_topics_are_created_once_all_brokers_have_registered():
     late = cluster(4, before="[ {{number}} = 3 ] && echo ' ready on paper' && sleep 5")
-    text_of(0, CLIENTS + late, "--set", "topic[0].replication=4")
+    text_of(0, CLIENTS + late, "--set=topic[0].replication=4", "--set=liveness.bound=8s")
 
 
 def test_a_server_stands_beside_the_broker_and_gets_faults():
@@ -182,6 +183,9 @@ def test_cluster_says_what_it_leaves_out_and_what_it_cannot_run():
     assert "s runs on other without" in text and "power_loss (now kill), bit_rot" in text
     assert "injected 1 kill" in text
 
+    bounded = CLIENTS + 'checks.produce_p99 = "1us"'
+    assert "without its bounds on times" in text_of(0, bounded, *other)
+
     assert "this needs the known bugs" in run(2, "kip-101", *other).stderr
     assert "needs a [cluster.program]" in run(2, "kip-101", "--cluster", "s.toml").stderr
 
@@ -204,6 +208,17 @@ def test_conformance_runs_the_tests_that_are_written_in_code():
     names = ["test_classic_group", "test_offsets", "test_transaction"]
     result = conformance(0, cluster(), "--json", *(f"--only={name}" for name in names)).json
     assert {one["name"]: one["result"] for one in result["tests"]} == dict.fromkeys(names, "passed")
+
+
+def test_conformance_has_no_false_alarm_on_the_file_of_the_guide():
+    guide = (ROOT / "docs/testing/brokers.md").read_text()
+    broker = re.search(r"```toml\n(.*?)```", guide, re.S)[1]
+    broker = broker.replace('"faultline"', json.dumps(str(FAULTLINE)))
+    for seed in (1, 2, 3):  # The seed decides whether a member stays silent, or does not revoke.
+        conformance(0, broker, "--only=test_consumer_group", f"--seed={seed}")
+    rows = conformance(0, broker, "--only=cluster", "--json").json["tests"]
+    differences = [row["detail"] for row in rows if row["result"] == "differs"]
+    assert "Kafka unregisters a broker that is alive" in differences
 
 
 def test_conformance_fails_if_a_response_is_wrong():

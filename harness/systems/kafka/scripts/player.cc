@@ -237,6 +237,7 @@ class Player {
 
     const Stability before = volatile_since_.value_or(TRY(await_stability()));
     std::string got;
+    std::optional<client::ClientError> unsent;
     for (const Time give_up = deadline(); env_.clock.now() < give_up;) {
       Time sent{};
       const ClientResult<Value> response = call(api->key, *version, step, at, sent);
@@ -261,6 +262,7 @@ class Player {
       };
       const bool was_not_sent =
           !response && response.error().definite && response.error().retriable();
+      unsent = was_not_sent ? std::optional(response.error()) : std::nullopt;
       if (was_disturbed(before)) return Error(Errc::cancelled);
       if (!step.is_awaited && !was_not_sent &&
           !(response && std::ranges::any_of(response->find("errors")->items, is_transient)))
@@ -269,6 +271,8 @@ class Player {
     }
 
     if (was_disturbed(before)) return Error(Errc::cancelled);
+    // A program that could not be reached has given no response, right or wrong.
+    if (unsent && unsent->is_transport() && test_.is_alone) return *unsent;
     return test_.fail(script_.refusal(step, test_.node, got));
   }
 

@@ -8,6 +8,7 @@
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/server_settings.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
+#include "base/text.h"
 
 namespace faultline::harness {
 namespace {
@@ -145,8 +146,11 @@ Duration drain_timeout(const Scenario& scenario, const ShareGroup& spec) {
   const Duration assignment = std::min<Duration>(
       1ms * server_range(scenario, "group.share.assignment.interval.ms").high, 10min);
   // Kafka assigns a partition only once its state exists. If a fault interrupts the creation, it
-  // tries again after group.share.initialize.retry.interval.ms.
-  const Duration initialization = has_program_brokers(scenario) ? 30s : 0s;
+  // tries again after this interval. Our broker has no such timer.
+  Duration initialization = has_program_brokers(scenario) ? 30s : 0s;
+  const ConfigMap& stated = spec_of(scenario).cluster.config;
+  if (const auto retry = stated.find("group.share.initialize.retry.interval.ms"); retry != stated.end())
+    initialization = 1ms * integer_value<std::int32_t>(retry->second.text).value_or(0);
   return initialization + times.session + assignment + times.heartbeat + times.request +
          2 * lock_duration_of(scenario, spec) + 10s;
 }

@@ -92,8 +92,9 @@ ClientResult<> ConformanceTest::expect_error(const ClientResult<>& outcome,
 
 ClientResult<> ConformanceTest::eventually(
     std::string_view variant, std::string_view what,
-    const std::function<ClientResult<bool>()>& has_happened) {
-  const Duration within = state.sees_inside ? promised_within : state.scenario.liveness_bound;
+    const std::function<ClientResult<bool>()>& has_happened, Duration timer) {
+  const Duration within =
+      state.sees_inside ? promised_within : timer + state.scenario.liveness_bound;
   for (Time give_up = no_deadline; env_.clock.now() < give_up;) {
     const ClientResult<bool> response = has_happened();
     if (!response && !response.error().retriable()) return response.error();

@@ -53,9 +53,10 @@ class ConformanceTest {
                         std::string_view variant, std::string_view what) {
     return expect_error(outcome ? Step<>() : Step<>(outcome.error()), codes, variant, what);
   }
-  /// Polls `has_happened` until it returns true. A transient error counts as false.
+  /// Polls `has_happened` until it returns true. A transient error counts as false. `timer` is a
+  /// timeout of the brokers that has to expire first.
   Step<> eventually(std::string_view variant, std::string_view what,
-                    const std::function<Step<bool>()>& has_happened);
+                    const std::function<Step<bool>()>& has_happened, Duration timer = {});
 
   /// Sends `request` once. Retries only after transient errors that prove that the request had no
   /// effect.

@@ -10,6 +10,7 @@
 #include "broker/protocol/messages/offset_commit.h"
 #include "broker/protocol/messages/sync_group.h"
 #include "harness/systems/kafka/workloads/conformance.h"
+#include "harness/systems/kafka/spec/server_settings.h"
 
 namespace faultline::harness {
 namespace {
@@ -240,7 +241,7 @@ class ConsumerGroupTest : GroupTest {
               client::GroupAdmin(test_.admin).describe(test_.name, test_.soon().deadline);
           if (!described && described.error().code == ErrorCode::group_id_not_found) return true;
           return TRY(described).members.empty();
-        });
+        }, 1ms * server_number(test_.state.scenario, "group.consumer.session.timeout.ms"));
   }
 };
 

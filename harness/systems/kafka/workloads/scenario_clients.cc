@@ -103,8 +103,10 @@ void ScenarioClients::start() {
 
 bool ScenarioClients::create_topics() {
   run_.world.restart(setup_, Duration{});
+  const Duration registration =
+      has_program_brokers(run_.scenario) ? state_.spec.cluster.program.ready.within : 0s;
   run_.wait_until([this] { return topics_exist_ || !state_.set_up_refusal.empty(); },
-                  after(state_.now(), catch_up_bound(run_.scenario)));
+                  after(state_.now(), registration + catch_up_bound(run_.scenario)));
   return topics_exist_;
 }
 

@@ -228,10 +228,11 @@ void note_ids(RunState& state, const client::Metadata& told) {
 
 // A program may accept connections before all brokers have registered, and a topic would then get
 // too few replicas. Brokers that never list each other would look like one that forgets things.
+// Registering is a part of the start, so it may take as long as that.
 bool await_brokers(Env& env, RunState& state, client::Cluster& cluster) {
   const std::int64_t wanted = state.spec.cluster.brokers.high;
   std::optional<std::int64_t> listed;
-  const Time deadline = after(env.clock.now(), state.scenario.liveness_bound / 2);
+  const Time deadline = after(env.clock.now(), state.spec.cluster.program.ready.within);
   do {
     const auto told = cluster.describe(std::vector<std::string>(), deadline);
     if (!told) continue;
