@@ -41,6 +41,9 @@ class ApplicationSystem : public System,
   void record_environment(Scenario& scenario, bool is_from_report) const override {
     cluster_.hosting().record_environment(scenario, is_from_report);
   }
+  void borrow_programs(Scenario& scenario, const Scenario& cluster) const override {
+    cluster_.hosting().borrow_programs(scenario, cluster);
+  }
   Result<std::vector<std::string>> fit_to_cluster(Scenario& scenario,
                                                   const Scenario& cluster) const override {
     return cluster_.hosting().fit_to_cluster(scenario, cluster);

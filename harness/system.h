@@ -45,6 +45,11 @@ class Deployment {
   virtual void start_workload() {}
   /// May run the world itself, for at most the scenario's duration. Returns: whether it has.
   virtual bool drive_workload() { return false; }
+  /// With [episodes], this is called before the first one and after each, when no fault is in
+  /// force. It runs the world until the system serves its clients again. Returns: false if it does
+  /// not, or if something has gone wrong. The workload then ends, and check() gives the verdict as
+  /// always.
+  virtual bool check_episode() { return true; }
   /// The scenario's duration is over, and the harness is about to end all faults. May run the
   /// world.
   virtual void stop_workload() {}

@@ -107,19 +107,20 @@ Result<FailureAndSource> failure_and_source(const FailureArgument& argument) {
   const std::string file = failure_file(argument.path);
   const InputFile input = TRY(read_input(argument.program, file));
   const bool is_report = reports::is_html(input.text) || file.ends_with(".html");
+  std::optional<harness::Scenario> cluster;
+  if (!argument.cluster.empty())
+    cluster = TRY(load_scenario(argument.program, argument.cluster, {}, argument.allows_commands));
   harness::Failure failure;
   if (is_report) {
     failure = TRY(failure_in_report(argument, file, input.text));
   } else {
-    failure.scenario =
-        TRY(parse_scenario(argument.program, input.text, input.path, argument.settings));
+    failure.scenario = TRY(parse_scenario(argument.program, input.text, input.path,
+                                          argument.settings, cluster ? &*cluster : nullptr));
     failure.seed = seed_in_comment(input.text).value_or(failure.seed);
   }
 
   TRY(add_bugs(failure.scenario, argument.bugs));
-  if (!argument.cluster.empty())
-    TRY(fit_to_cluster(failure.scenario, TRY(load_scenario(argument.program, argument.cluster, {},
-                                                           argument.allows_commands))));
+  if (cluster) TRY(fit_to_cluster(failure.scenario, *cluster));
   failure.seed = argument.seed.value_or(failure.seed);
   failure.program = argument.program.name;
   failure.settings = argument.settings;

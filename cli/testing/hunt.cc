@@ -14,6 +14,7 @@
 #include "cli/common/table.h"
 #include "cli/testing/scenario_input.h"
 #include "harness/campaign/output_files.h"
+#include "harness/faults/words.h"
 #include "harness/hunt/folder.h"
 #include "harness/hunt/hunt.h"
 #include "harness/hunt/profiles.h"
@@ -61,7 +62,9 @@ Result<const harness::System*> hunted_system(const HuntOptions& options) {
   if (!options.focus.empty() && std::filesystem::exists(options.focus.front(), ignored) &&
       !std::filesystem::is_directory(options.focus.front(), ignored)) {
     const InputFile input = TRY(read_input(options.program, options.focus.front()));
-    return TRY(parse_scenario(options.program, input.text, input.path, options.settings)).system;
+    const Result<const harness::System*> stated = harness::system_of(systems, input.text);
+    if (stated) return stated;
+    return Error(Errc::invalid_argument, input.path + ": system: " + stated.error().detail);
   }
 
   const auto has_bug = [&](const harness::System& system) {
@@ -135,9 +138,8 @@ void keep_profiles_like(std::span<const std::string> settings,
 }
 
 // A hunt over all profiles leaves out those that the cluster cannot run.
-Result<> fit_profiles(const HuntOptions& options, std::vector<harness::Scenario>& profiles) {
-  const harness::Scenario cluster =
-      TRY(load_scenario(options.program, options.cluster, {}, options.allows_commands));
+Result<> fit_profiles(const HuntOptions& options, const harness::Scenario& cluster,
+                      std::vector<harness::Scenario>& profiles) {
   for (harness::Scenario& profile : std::exchange(profiles, {})) {
     const Result<> fitted = fit_to_cluster(profile, cluster);
     if (!fitted && (fitted.error() != Errc::unsupported || !options.focus.empty())) return fitted;
@@ -166,6 +168,9 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
     profiles.push_back(TRY(profile_with(profile, settings)));
   }
 
+  std::optional<harness::Scenario> cluster;
+  if (!options.cluster.empty())
+    cluster = TRY(load_scenario(options.program, options.cluster, {}, options.allows_commands));
   for (const std::string& file : files) {
     std::error_code ignored;
     if (!std::filesystem::exists(file, ignored))
@@ -173,8 +178,8 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
           Errc::invalid_argument,
           fmt::format("--focus {}: expected a scenario file, or one of `{} hunt list profiles`",
                       file, options.program.name));
-    const harness::Scenario stated =
-        TRY(load_scenario(options.program, file, settings, options.allows_commands));
+    const harness::Scenario stated = TRY(load_scenario(
+        options.program, file, settings, options.allows_commands, cluster ? &*cluster : nullptr));
     if (stated.system != &system)
       return Error(Errc::invalid_argument, "--focus " + file + ": one hunt tests one system");
     TRY(system.hosting().prepare(stated));
@@ -188,7 +193,7 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
                    : "");
   }
 
-  if (!options.cluster.empty()) TRY(fit_profiles(options, profiles));
+  if (cluster) TRY(fit_profiles(options, *cluster, profiles));
   for (harness::Scenario& profile : profiles) {
     TRY(add_bugs(profile, options.bugs));
     profile.expect = {};  // A hunt treats every failure as a finding.
@@ -343,6 +348,17 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
     return harness::save_tally(folder, tally);
   };
 
+  plan.on_long_run = [&](const harness::Attempt& attempt, const harness::HuntOutcome& run) {
+    progress.say(fmt::format(
+        "{:5.0f} s  {}, seed {}: {}{}", progress.seconds(), attempt.scenario.name, attempt.seed,
+        run.cost.episodes == 0
+            ? ""
+            : harness::counted(static_cast<std::int64_t>(run.cost.episodes), "episode") + ", ",
+        !run.rule.empty() ? run.rule + ": " + run.sentence
+        : run.vacuous     ? "tested nothing"
+                          : "valid"));
+  };
+
   plan.on_cause = [&](harness::Cause& cause, const harness::Attempt& failure) -> Result<> {
     progress.say(fmt::format("found {} after {} runs and {:.1f} s", cause.rule, cause.first_run,
                              cause.first_seconds));
@@ -353,6 +369,7 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
     harness::InvestigateOptions why{
         .budget = std::clamp<Duration>(std::max(left / 4, plan.budget / 10), 3s, 1min),
         .jobs = plan.jobs,
+        .episode_runs_max = options.shrink_runs,
         .stop = plan.stop};
     why.on_progress = [&](std::string_view doing, std::uint64_t) {
       progress.show(cause.first_run, fmt::format(", {}: {}", cause.rule, doing));

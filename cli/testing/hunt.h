@@ -30,6 +30,7 @@ struct HuntOptions {
   unsigned jobs = 1;
   std::string out;     // If this is empty, the folder is `hunt`, or `hunt-I` for shard I.
   std::string corpus;  // If this is empty, the corpus is stored in `out`.
+  std::uint64_t shrink_runs = 12;
   bool no_reports = false;
   std::string cluster;  // The file whose servers replace those of the scenarios.
   bool allows_commands = false;

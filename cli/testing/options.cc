@@ -274,6 +274,10 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
   sub->add_option("--corpus", options.corpus,
                   "Where scenarios that reached new states are kept [OUT/corpus]")
       ->type_name("DIR");
+  sub->add_option("--shrink-runs", options.shrink_runs,
+                  "The most runs for shrinking a finding of episodes; 0 reports it as it is")
+      ->type_name("N")
+      ->capture_default_str();
   sub->add_flag("--no-reports", options.no_reports,
                 "Only count findings: do not shrink them or write reports");
 
@@ -292,7 +296,7 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
   set_heading(
       *sub, "Search",
       {"--budget", "--runs", "--first", "--focus", "--strategy", "--seed", "--shard", "--jobs"});
-  set_heading(*sub, "Output", {"--corpus", "--no-reports"});
+  set_heading(*sub, "Output", {"--corpus", "--shrink-runs", "--no-reports"});
 
   CLI::App* list =
       sub->add_subcommand("list", "Print the built-in profiles, or the coverage probes");

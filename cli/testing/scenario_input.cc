@@ -113,21 +113,23 @@ void list_built_in_scenarios(const TestProgram& program) {
 }
 
 Result<harness::Scenario> load_scenario(const TestProgram& program, const std::string& file,
-                                        std::span<const std::string> settings,
-                                        bool allows_commands) {
+                                        std::span<const std::string> settings, bool allows_commands,
+                                        const harness::Scenario* cluster) {
   const InputFile input = TRY(read_input(program, file));
-  harness::Scenario scenario = TRY(parse_scenario(program, input.text, input.path, settings));
+  harness::Scenario scenario =
+      TRY(parse_scenario(program, input.text, input.path, settings, cluster));
   if (is_part_of_report(file)) TRY(get_consent(file, scenario, allows_commands));
   return scenario;
 }
 
 Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::string& text,
                                          const std::string& file,
-                                         std::span<const std::string> settings) {
+                                         std::span<const std::string> settings,
+                                         const harness::Scenario* cluster) {
   const Result<const harness::System*> system = harness::system_of(program.systems, text);
   if (!system) return Error(Errc::invalid_argument, file + ": system: " + system.error().detail);
-  harness::ReadScenario read =
-      harness::read_scenario(**system, text, std::filesystem::path(file).stem().string(), settings);
+  harness::ReadScenario read = harness::read_scenario(
+      **system, text, std::filesystem::path(file).stem().string(), settings, cluster);
   if (read.problems.empty()) {
     std::error_code ignored;
     const bool is_file =

@@ -16,14 +16,15 @@ namespace faultline::cli {
 
 /// Reads and parses a scenario. Errors: not_found, io_error, too_large, or invalid_argument with
 /// one "FILE:LINE:COLUMN: message" line per problem. If the file belongs to a report, get_consent()
-/// can also fail.
+/// can also fail. `cluster` is the scenario of `--cluster`, if there is one.
 Result<harness::Scenario> load_scenario(const TestProgram& program, const std::string& file,
-                                        std::span<const std::string> settings,
-                                        bool allows_commands);
+                                        std::span<const std::string> settings, bool allows_commands,
+                                        const harness::Scenario* cluster = nullptr);
 /// Like load_scenario(), but takes the `text` of the file. Does not ask for consent.
 Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::string& text,
                                          const std::string& file,
-                                         std::span<const std::string> settings);
+                                         std::span<const std::string> settings,
+                                         const harness::Scenario* cluster = nullptr);
 
 /// Gives `scenario` the servers of `cluster`, which is the file of `--cluster`, and says on stderr
 /// what they leave out. Errors: unsupported, if the scenario is about something that they lack;

@@ -10,7 +10,7 @@ namespace {
 constexpr Range<Duration> span(Duration low, Duration high) { return {low, high}; }
 
 // The rows are in the order of FaultKind.
-constexpr std::array<FaultInfo, 65> table{{
+constexpr std::array<FaultInfo, 66> table{{
     {.kind = FaultKind::power_loss,
      .name = "power_loss",
      .what = "the machine loses power: what was not synced is kept, lost or torn, page by page",
@@ -204,6 +204,13 @@ constexpr std::array<FaultInfo, 65> table{{
      .name = "clock_freeze",
      .what = "the node's clocks stand still",
      .lasts = span(100ms, 5s)},
+    {.kind = FaultKind::late_thread,
+     .name = "late_thread",
+     .what = "the threads of one name, or `count` single threads, run up to `latency` after they "
+             "are woken",
+     .lasts = span(1s, 8s),
+     .latency = span(20ms, 300ms),
+     .count = Range<std::int64_t>{1, 3}},
     {.kind = FaultKind::truncate,
      .name = "truncate",
      .what = "the server is killed, and one of its files loses its last `count` bytes",

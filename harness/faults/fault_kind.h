@@ -62,6 +62,7 @@ enum class FaultKind : std::uint8_t {
   clock_drift,
   clock_freeze,
   // servers that are unmodified programs
+  late_thread,
   truncate,
   command,
   offline_command,
@@ -126,7 +127,7 @@ inline bool runs_action(FaultKind kind) {
   return kind == FaultKind::command || kind == FaultKind::offline_command;
 }
 inline bool is_of_server_program(FaultKind kind) {
-  return kind == FaultKind::truncate || runs_action(kind);
+  return kind == FaultKind::late_thread || kind == FaultKind::truncate || runs_action(kind);
 }
 inline bool changes_input(FaultKind kind) {
   return kind >= FaultKind::bad_record && kind <= FaultKind::add_partition;

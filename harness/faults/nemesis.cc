@@ -90,13 +90,15 @@ void add_to_link(sim::LinkOptions& link, const FaultSpec& fault) {
 
 Nemesis::Nemesis(sim::World& world, const Scenario& scenario, std::uint64_t seed,
                  const Topology& topology, const std::map<std::string, sim::NodeId>& nodes,
-                 Deployment& deployment, const OnInjection& on_injection)
+                 Deployment& deployment, const ThreadFaults& thread_faults,
+                 const OnInjection& on_injection)
     : world_(world),
       scenario_(scenario),
       seed_(seed),
       topology_(topology),
       nodes_(nodes),
       deployment_(deployment),
+      thread_faults_(thread_faults),
       on_injection_(on_injection),
       fault_free_disk_(world.options().disk),
       fault_free_link_(world.options().link),
@@ -109,9 +111,28 @@ void Nemesis::schedule(Time start, std::int64_t turn) {
   }
 }
 
+bool Nemesis::has_ended(std::int64_t turn) const {
+  for (std::size_t i = 0; i < active_.size(); ++i) {
+    const FaultSpec& fault = scenario_.faults[i];
+    const Active& active = active_[i];
+    if (fault.turn != turn) continue;
+    if (!active.has_begun && (!active.was_due || active.hold)) return false;
+    const Duration down = fault.restart_after ? fault.restart_after->low : Duration{};
+    if (std::ranges::count(in_force_, i) > 0 ||
+        (active.has_begun && world_.now() < after(active.began_at, down)))
+      return false;
+  }
+  return true;
+}
+
+void Nemesis::end_turn(std::int64_t turn) {
+  first_open_turn_ = turn + 1;
+  end_faults();
+}
+
 void Nemesis::begin(std::size_t index) {
-  if (ceased_) return;
   const FaultSpec& fault = scenario_.faults[index];
+  if (!may_begin(fault)) return;
   if (!fault.when.empty()) return waiting_.push_back(index);
   if (!waits_for_target(topology_, fault)) return inject_on_targets(index);
   const std::vector<std::string> names = targets_of(fault);
@@ -208,7 +229,9 @@ std::optional<std::string> Nemesis::why_missed(const std::string& id) const {
   const Active& active = active_[static_cast<std::size_t>(fault - scenario_.faults.begin())];
   if (active.has_begun) return std::nullopt;
   if (active.hold) return "no such request was sent";
-  if (active.was_due) return "it found no running node, link or file to hit";
+  if (active.was_due)
+    return fault->kind == FaultKind::late_thread ? "it found no running node with such a thread"
+                                                 : "it found no running node, link or file to hit";
   if (!waits_for_target(topology_, *fault)) return "";
   return "it was still waiting for '" + (fault->when.empty() ? fault->node : fault->when) + "'";
 }
@@ -225,8 +248,8 @@ bool Nemesis::hit_no_operation(const std::string& id) const {
 }
 
 void Nemesis::inject_on(std::size_t index, const std::vector<std::string>& names) {
-  if (ceased_) return;
   const FaultSpec& fault = scenario_.faults[index];
+  if (!may_begin(fault)) return;
   Active& active = active_[index];
   active.was_due = true;
   if (!active.hold && info_of(fault.kind).takes_peer) resolve_peers(index, names);
@@ -236,10 +259,11 @@ void Nemesis::inject_on(std::size_t index, const std::vector<std::string>& names
     if (!inject_on(fault, name, active)) continue;
     active.nodes.push_back(name);
     if (!on_injection_) continue;
-    // A report names the nodes that had the peer's role.
+    // A report names the nodes that had the peer's role, and the threads that were drawn.
     FaultSpec resolved = fault;
     if (active.peers) resolved.peer = listed(*active.peers);
-    on_injection_(active.peers ? resolved : fault, name);
+    resolved.thread = active.threads;
+    on_injection_(active.peers || !active.threads.empty() ? resolved : fault, name);
   }
   if (active.nodes.empty()) return;
 
@@ -264,7 +288,7 @@ void Nemesis::await_request(std::size_t index, const std::vector<std::string>& n
   const FaultSpec& fault = scenario_.faults[index];
   const auto is_chosen = [this, &fault](Bytes head) {
     const std::string_view name = scenario_.system->targeting().request_in(head);
-    return !ceased_ && !name.empty() && (fault.request.empty() || name == fault.request);
+    return may_begin(fault) && !name.empty() && (fault.request.empty() || name == fault.request);
   };
   const auto on_chosen = [this, index](sim::NodeId sender) {
     world_.schedule(world_.now(),
@@ -300,12 +324,21 @@ void Nemesis::end(std::size_t index) {
   if (std::erase(in_force_, index) == 0) return;
   active_[index].ended_at = world_.now();
   const FaultSpec& fault = scenario_.faults[index];
+  if (has_episodes(scenario_)) {
+    for (Interval& one : unlisted_) {
+      if (one.kind == fault.kind && one.begin == active_[index].began_at)
+        one.end = std::min(one.end, world_.now());
+    }
+  }
   for (const sim::NetworkPartition partition : active_[index].partitions) world_.heal(partition);
   active_[index].partitions.clear();
   for (const auto& [name, backup] : std::exchange(active_[index].backups, {}))
     replace_directory(fault, name, backup);
 
   if (active_[index].hold) world_.release(*active_[index].hold);
+  if (fault.kind == FaultKind::late_thread) {
+    for (const std::string& name : active_[index].nodes) thread_faults_.at(name).end(fault);
+  }
   if (fault.kind == FaultKind::clog) {
     for (const std::string& name : active_[index].nodes) {
       for (const sim::NodeId peer : peers_of(fault, active_[index], name)) {
@@ -340,6 +373,10 @@ bool Nemesis::inject_on(const FaultSpec& fault, const std::string& name, Active&
     case FaultKind::pause:
       if (running && !fault.release_when.empty()) deployment_.on_fault(fault, name);
       return running;
+    case FaultKind::late_thread:
+      if (!running || !thread_faults_.contains(name)) return false;
+      active.threads = thread_faults_.at(name).begin(fault);
+      return !active.threads.empty();
     case FaultKind::truncate: return truncate_file(fault, name);
     case FaultKind::command:
     case FaultKind::offline_command:

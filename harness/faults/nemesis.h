@@ -18,6 +18,14 @@
 
 namespace faultline::harness {
 
+/// How a node that is a program takes a `late_thread`.
+struct ThreadFault {
+  /// Returns: the name of the threads, or an empty string if there are none.
+  std::function<std::string(const FaultSpec& fault)> begin;
+  std::function<void(const FaultSpec& fault)> end;
+};
+using ThreadFaults = std::map<std::string, ThreadFault>;  // By node.
+
 class Nemesis {
  public:
   using OnInjection = std::function<void(const FaultSpec& fault, const std::string& node)>;
@@ -26,10 +34,14 @@ class Nemesis {
   /// `scenario` was sampled; all arguments outlive this object.
   Nemesis(sim::World& world, const Scenario& scenario, std::uint64_t seed, const Topology& topology,
           const std::map<std::string, sim::NodeId>& nodes, Deployment& deployment,
-          const OnInjection& on_injection);
+          const ThreadFaults& thread_faults, const OnInjection& on_injection);
 
   /// Schedules the faults of one turn, with times relative to `start`. Turn 0 is the whole run.
   void schedule(Time start, std::int64_t turn = 0);
+  /// Returns whether each fault of the turn has been due and has ended, and its node has restarted.
+  bool has_ended(std::int64_t turn) const;
+  /// Like end_faults(), and no fault of this turn or an earlier one begins any more.
+  void end_turn(std::int64_t turn);
   /// Prevents any further fault from beginning.
   void cease() { ceased_ = true; }
   /// Reports that `node` has reached a probe. Faults that wait for the probe are injected after the
@@ -87,6 +99,7 @@ class Nemesis {
     std::optional<NodeNames> peers;  // It is set if `peer` is a role, or one node of a set.
     bool was_due = false;            // Whether its time and its probe have come.
     bool has_begun = false;
+    std::string threads;  // Those that a late_thread has hit last.
     Time began_at{};
     Time ended_at = no_deadline;
     std::vector<sim::NetworkPartition> partitions;
@@ -96,6 +109,9 @@ class Nemesis {
     std::map<std::string, sim::DiskImage> backups;  // The backup of each node, for restore_backup.
   };
 
+  bool may_begin(const FaultSpec& fault) const {
+    return !ceased_ && fault.turn >= first_open_turn_;
+  }
   void begin(std::size_t index);
   void inject_on(std::size_t index, const std::vector<std::string>& names);
   void await_request(std::size_t index, const std::vector<std::string>& names);
@@ -145,6 +161,7 @@ class Nemesis {
   const Topology& topology_;
   const std::map<std::string, sim::NodeId>& nodes_;
   Deployment& deployment_;
+  const ThreadFaults& thread_faults_;
   const OnInjection& on_injection_;
   const sim::DiskOptions fault_free_disk_;
   const sim::LinkOptions fault_free_link_;
@@ -158,6 +175,7 @@ class Nemesis {
   std::map<FaultKind, std::uint64_t> begun_;
   std::vector<Interval> unlisted_;
   Time operator_erred_at_ = no_deadline;
+  std::int64_t first_open_turn_ = 0;
   bool ceased_ = false;
 };
 

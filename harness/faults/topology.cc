@@ -36,6 +36,7 @@ NodeNames names_in_list(std::string_view word) {
 
 Topology topology_of(const Scenario& scenario) {
   Topology topology = scenario.system->topology(scenario);
+  topology.has_episodes = has_episodes(scenario);
   topology.sets.push_back(
       {.word = "servers", .nodes = topology.servers, .means_all_as_peer = true});
   topology.sets.push_back({"all servers", topology.servers, true});

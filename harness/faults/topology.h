@@ -74,7 +74,8 @@ struct Topology {
   /// are checked after the faults of an operator too.
   bool has_server_programs = false;
   std::vector<NodeNames> nodes_of_programs{};  // The nodes of each of those programs.
-  bool has_turns = false;                      // The deployment calls Run::begin_turn().
+  bool has_episodes = false;
+  bool has_turns = false;  // The deployment calls Run::begin_turn().
 };
 
 /// Targets for a fault that waits for a probe. `actor` is the node that reached the probe, and

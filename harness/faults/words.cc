@@ -58,6 +58,11 @@ std::string verb_of(const FaultSpec& fault) {
     case FaultKind::clock_drift:
       return fmt::format("had a clock that was off by {} ppm", fault.ppm->low);
     case FaultKind::clock_freeze: return "had a frozen clock";
+    case FaultKind::late_thread:
+      return fmt::format(
+          "had {} late by up to {}",
+          fault.thread.empty() ? "some threads" : "its threads '" + fault.thread + "'",
+          in_seconds(fault.latency->low));
     case FaultKind::truncate:
       return "was killed, and lost up to " + counted(fault.count->low, "byte") +
              " at the end of a file";

@@ -128,16 +128,23 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
   cause.folder =
       fmt::format("{}-{:08x}", cause.rule, hash_text(cause.symptoms.front(), failure.seed) >> 32);
   const std::string artifact = (folder / cause.folder).string();
-  if (cause.rule == endless_run) {
+  const auto save_scenario = [&] {
     return harness::save_output(
         artifact + "/scenario.toml",
         fmt::format("# seed {}\n{}", failure.seed, harness::write_scenario(failure.scenario)));
-  }
+  };
+  if (cause.rule == endless_run) return save_scenario();
 
   const Failure found{
       .scenario = failure.scenario, .seed = failure.seed, .rule = cause.rule, .program = program};
-  // Save the original failure first, because the hunt may be killed during shrinking.
-  TRY(investigate(found, {.out = artifact, .must_fail = false}));
+  // Save the original failure first, because the hunt may be killed during shrinking. A report
+  // takes two more runs, which is too much for that if they have episodes.
+  if (has_episodes(failure.scenario)) {
+    TRY(save_scenario());
+    why.must_fail = false;
+  } else {
+    TRY(investigate(found, {.out = artifact, .must_fail = false}));
+  }
   why.shrinking = InvestigateOptions::Shrinking::within_budget;
   why.out = artifact;
   const Result<Failure> known = investigate(found, why);

@@ -7,6 +7,7 @@
 #include "harness/hunt/corpus.h"
 #include "harness/hunt/profiles.h"
 #include "harness/hunt/runner.h"
+#include "harness/scenario/sampling.h"
 
 namespace faultline::harness {
 
@@ -15,6 +16,9 @@ namespace {
 // The number of runs per process and round. With more runs, less time is wasted at the end of a
 // round. With fewer runs, the hunt uses new results sooner.
 constexpr std::uint64_t runs_per_job = 16;
+// A run that takes this long has a line of progress to itself, and a short round.
+constexpr double long_run_seconds = 5;
+constexpr std::uint64_t long_runs_per_job = 3;
 constexpr std::uint64_t futures_per_job = 2;
 // Below this size, a corpus contains only common states that every run reaches.
 constexpr std::size_t mature_corpus_size = 16;
@@ -32,6 +36,17 @@ struct Profile {
   std::uint64_t planned = 0;
   std::uint64_t finished = 0;
   std::uint64_t events = 0;
+  RunCost cost{};
+  const bool has_programs = topology_of(*scenario).has_server_programs;
+
+  /// Until the cost of a program is known, each job gets one run.
+  std::uint64_t runs_per_round() const {
+    if (!has_programs) return runs_per_job;
+    if (finished == 0) return 1;
+    const double seconds = cost.set_up_seconds + cost.other_seconds;
+    return seconds < long_run_seconds * static_cast<double>(finished) ? runs_per_job
+                                                                      : long_runs_per_job;
+  }
 
   /// Estimates the event count of a run that has not finished or whose process died.
   std::uint64_t guess() const {
@@ -50,7 +65,12 @@ class Hunt {
  public:
   explicit Hunt(const Options& options)
       : options_(options),
-        runner_{std::max(options.jobs, 1u), options.until_first, [this] { return is_over(); }} {
+        runner_{std::max(options.jobs, 1u), options.until_first, [this] { return is_over(); },
+                [this](const Attempt& attempt, const HuntOutcome& run) {
+                  if (run.cost.episodes > 0 ||
+                      run.cost.set_up_seconds + run.cost.other_seconds >= long_run_seconds)
+                    options_.on_long_run(attempt, run);
+                }} {
     for (const harness::Scenario& profile : options.profiles) {
       profiles_.push_back({&profile, Corpus(options.corpus, profile)});
       tally_.states.insert(profiles_.back().corpus.states().begin(),
@@ -98,7 +118,17 @@ class Hunt {
   // Seeds have 40 bits, so they are easy to type and every JSON reader represents them exactly.
   std::uint64_t next_seed() { return random_.next() >> 24; }
 
-  Attempt plan(Profile& profile, Strategy strategy) {
+  // Sets `strategy` to the one that was used.
+  Attempt plan(Profile& profile, Strategy& strategy) {
+    if (profile.has_programs) {
+      // Each episode has few families anyway, and a corpus of so few runs would lead nowhere.
+      const Scenario fitted = fitted_to_cost(*profile.scenario, profile.cost, profile.finished);
+      if (has_episodes(fitted)) {
+        strategy = Strategy::random;
+        const std::uint64_t seed = next_seed();
+        return {sample(fitted, seed).scenario, seed};
+      }
+    }
     if (strategy == Strategy::random) return sample_random(*profile.scenario, next_seed());
     // Mutations keep the cluster and its clients, so the novelty strategy also needs fresh
     // samples.
@@ -114,11 +144,13 @@ class Hunt {
   Result<> run_round() {
     std::vector<Attempt> attempts;
     std::vector<std::pair<Profile*, Strategy>> origins;
-    while (attempts.size() < round_size(runs_per_job)) {
+    std::uint64_t per_job = runs_per_job;
+    while (attempts.size() < round_size(per_job)) {
       Profile& profile = next_profile();
-      const Strategy strategy = options_.strategy == Strategy::mixed
-                                    ? mixture[random_.below(mixture.size())]
-                                    : options_.strategy;
+      per_job = std::min(per_job, profile.runs_per_round());
+      Strategy strategy = options_.strategy == Strategy::mixed
+                              ? mixture[random_.below(mixture.size())]
+                              : options_.strategy;
       ++profile.planned;
       attempts.push_back(plan(profile, strategy));
       origins.emplace_back(&profile, strategy);
@@ -165,6 +197,7 @@ class Hunt {
     tally_.simulated_seconds += std::chrono::duration<double>(Duration(run.simulated_ns)).count();
 
     ++profile.finished;
+    profile.cost += run.cost;
     profile.events += run.events > 0 ? run.events : profile.guess();
     for (const std::string& probe : run.probes) {
       ++tally_.probes[probe];
@@ -178,8 +211,8 @@ class Hunt {
     }
 
     // Mutations of a failing run would mostly find the same failure again.
-    return run.symptoms.empty() ? profile.corpus.offer(attempt, states)
-                                : take_failure(strategy, attempt, run);
+    if (!run.symptoms.empty()) return take_failure(strategy, attempt, run);
+    return has_episodes(attempt.scenario) ? Result<>() : profile.corpus.offer(attempt, states);
   }
 
   Result<> take_failure(Strategy strategy, const Attempt& attempt, const HuntOutcome& run) {

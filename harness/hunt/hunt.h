@@ -4,7 +4,8 @@
 //
 // A hunt runs in rounds, and processes the results in the order in which the runs were planned. So
 // the same options, corpus and build give the same runs, and the clock decides only how many. No
-// choice depends on which known bug is armed.
+// choice depends on which known bug is armed. Only a profile whose servers are programs is also
+// fitted to what its runs have cost (episodes.h).
 #pragma once
 
 #include <array>
@@ -15,6 +16,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "harness/hunt/runner.h"
 #include "harness/hunt/strategies.h"
 #include "harness/hunt/tally.h"
 
@@ -41,6 +43,9 @@ struct Options {
   /// the hunt.
   std::function<Result<>(Cause& cause, const Attempt& failure)> on_cause =
       [](Cause&, const Attempt&) { return Result<>(); };
+  /// Called as soon as a run has ended that has episodes or has taken seconds, in any order.
+  std::function<void(const Attempt& attempt, const HuntOutcome& run)> on_long_run =
+      [](const Attempt&, const HuntOutcome&) {};
   /// The hunt calls this after each round, and stops if it returns an error.
   std::function<Result<>(const Tally& tally)> on_progress = [](const Tally&) { return Result<>(); };
   /// Called several times a second. Returns whether to end the hunt now.

@@ -3,6 +3,7 @@
 #include <sys/time.h>
 
 #include <algorithm>
+#include <chrono>
 #include <csignal>
 #include <nlohmann/json.hpp>
 #include <sstream>
@@ -19,7 +20,9 @@
 
 namespace faultline::harness {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, probes, events, simulated_ns, vacuous, impact,
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RunCost, set_up_seconds, other_seconds, servers, restarts,
+                                   episodes)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, cost, probes, events, simulated_ns, vacuous, impact,
                                    statistics, symptoms, rule, sentence)
 
 namespace {
@@ -68,8 +71,10 @@ harness::RunOptions watched(Coverage& coverage) {
   return options;
 }
 
-std::string result_of(const harness::RunResult& result, const Coverage& coverage) {
+std::string result_of(const harness::RunResult& result, const Coverage& coverage,
+                      RunCost cost = {}) {
   HuntOutcome outcome;
+  outcome.cost = cost;
   for (const auto& [state, at] : coverage.states()) outcome.states[state] = at.count();
   for (const Probe* probe : result.sampled.system->catalog().probes) {
     if (coverage.probes().contains(probe->name)) outcome.probes.emplace_back(probe->name);
@@ -137,11 +142,27 @@ Result<HuntOutcomes> collect(const Runner& runner, std::size_t count,
 Result<HuntOutcomes> Runner::run(std::span<const Attempt> attempts) const {
   const auto work = [&](std::uint64_t index) {
     Coverage coverage;
-    return result_of(
-        harness::run_scenario(attempts[index].scenario, attempts[index].seed, watched(coverage)),
-        coverage);
+    RunCost cost;
+    auto last = std::chrono::steady_clock::now();
+    const auto lap = [&last] {
+      const auto before = std::exchange(last, std::chrono::steady_clock::now());
+      return std::chrono::duration<double>(last - before).count();
+    };
+    harness::RunOptions options = watched(coverage);
+    options.on_begin = [&](Duration) { cost.set_up_seconds = lap(); };
+    const RunResult result = run_scenario(attempts[index].scenario, attempts[index].seed, options);
+    cost.other_seconds = lap();
+    cost.servers = topology_of(result.sampled).servers.size();
+    cost.restarts = std::max(result.metric("server_starts"), cost.servers) - cost.servers;
+    cost.episodes = result.episodes;
+    return result_of(result, coverage, cost);
   };
-  return collect(*this, attempts.size(), [&](const harness::PoolEvents& events) {
+  return collect(*this, attempts.size(), [&](harness::PoolEvents events) {
+    events.on_result = [&, take = events.on_result](std::uint64_t index, const std::string& text) {
+      take(index, text);
+      if (topology_of(attempts[index].scenario).has_server_programs)
+        on_outcome(attempts[index], decode_outcome(text));
+    };
     return harness::run_in_workers({0, attempts.size() - 1}, jobs, work, events);
   });
 }

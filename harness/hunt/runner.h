@@ -12,6 +12,7 @@
 
 #include "base/result.h"
 #include "checkers/impact.h"
+#include "harness/hunt/episodes.h"
 #include "harness/hunt/strategies.h"
 #include "reports/statistics.h"
 
@@ -24,6 +25,7 @@ struct HuntOutcome {
   std::vector<std::string> probes;
   std::uint64_t events = 0;
   std::int64_t simulated_ns = 0;
+  RunCost cost;
   bool vacuous = false;
   checkers::Impact impact;
   reports::Statistics statistics;
@@ -40,6 +42,9 @@ struct Runner {
   unsigned jobs = 1;
   bool until_failure = false;  // Stop waiting for the other runs once one has failed.
   std::function<bool()> stop;  // The runner polls this function several times a second.
+  /// run() calls this as soon as a run with servers that are programs has ended.
+  std::function<void(const Attempt&, const HuntOutcome&)> on_outcome = [](const Attempt&,
+                                                                          const HuntOutcome&) {};
 
   /// Errors (run() and fork()): resource_exhausted: no process could be started.
   Result<HuntOutcomes> run(std::span<const Attempt> attempts) const;

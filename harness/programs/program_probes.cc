@@ -25,6 +25,7 @@ const ProgramProbes::Watched* ProgramProbes::reach(Kind kind, std::string_view t
         !RE2::PartialMatch(re2::StringPiece(text.data(), text.size()), *one.pattern))
       continue;
     run_.reach(one.probe, node_);
+    on_reach(one.probe.name);
     last_ = one.probe.name;
     reached = &one;
   }

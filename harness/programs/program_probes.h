@@ -28,6 +28,8 @@ class ProgramProbes {
   /// Returns the name of the probe that the server has reached last, or an empty string.
   std::string_view last() const { return last_; }
 
+  std::function<void(std::string_view probe)> on_reach = [](std::string_view) {};
+
  private:
   using Kind = std::string ProbeSpec::*;
   struct Watched {

@@ -12,7 +12,9 @@ ServerProgram::ServerProgram(Run& run, const ProgramSpec& program, const std::st
     : run_(run),
       names_(std::move(names)),
       probes(run, program, name),
-      node(run, program, options(program, name), hooks()) {
+      node(run, program, options(program, name), hooks()),
+      late_threads_(run, node) {
+  probes.on_reach = [this](std::string_view probe) { late_threads_.on_probe(probe); };
   if (!program.actions.empty()) runner_.emplace(run, options(program, name));
   if (!program.probes.empty())
     run.world.on_disk_step(node.id(),

@@ -6,6 +6,7 @@
 
 #include "harness/programs/action_runner.h"
 #include "harness/programs/assertions.h"
+#include "harness/programs/late_threads.h"
 #include "harness/programs/program_node.h"
 #include "harness/programs/program_probes.h"
 
@@ -36,6 +37,8 @@ class ServerProgram {
   ProgramNode node;
 
  private:
+  LateThreads late_threads_;
+
   sim::process::MachineOptions options(const ProgramSpec& program, const std::string& name) const;
   ProgramHooks hooks();
   std::string script_of(const std::string& action) const;

@@ -112,6 +112,7 @@ bool ServerPrograms::may_replace(const ServerProgram& server) const {
 
 bool ServerPrograms::await_ready() {
   if (!were_ready_) return await_first_start();
+  if (has_given_up_) return false;
 
   // A server may stay up, but useless: NATS switches JetStream off once its disk has been full.
   for (ServerProgram& server : servers_) {
@@ -132,7 +133,7 @@ bool ServerPrograms::await_ready() {
   }
   if (!replaced.empty()) await_starts();
 
-  are_beyond_repair_ = !are_ready();
+  are_beyond_repair_ = has_given_up_ = !are_ready();
   for (ServerProgram& server : servers_) {
     if (is_ready(server)) continue;
     // An empty disk is only our guess at a repair: etcd has to be told of a new member first.
@@ -224,8 +225,8 @@ void add_server_program(Topology& topology, const ProgramSpec& program, const No
   using enum FaultKind;
   topology.has_server_programs = true;
   topology.nodes_of_programs.push_back(nodes);
-  topology.own_faults = {stop,       start_empty, reformat, restore_backup, copy_directory,
-                         found_anew, truncate,    command,  offline_command};
+  topology.own_faults = {late_thread,    stop,       start_empty, reformat, restore_backup,
+                         copy_directory, found_anew, truncate,    command,  offline_command};
   for (const auto& [name, probe] : program.probes) {
     if (std::ranges::count(topology.probes, name) == 0) topology.probes.push_back(name);
   }

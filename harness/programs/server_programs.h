@@ -46,6 +46,7 @@ class ServerPrograms final : public Servers {
   std::deque<ProgramSpec> kept_;
   std::deque<ServerProgram> servers_;
   bool are_beyond_repair_ = false;
+  bool has_given_up_ = false;
   bool were_ready_ = false;
 };
 

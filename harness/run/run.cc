@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include <set>
 #include "harness/run/operation_events.h"
 #include "harness/run/operation_service.h"
 #include "harness/run/property_commands.h"
@@ -203,7 +204,7 @@ void Run::check_property_commands() {
       result.is_log ? result.history.operations.size() : result.operations.size();
   PropertyResults ran = run_property_commands(result.client_history(), operations);
   for (checkers::Finding& finding : ran.findings) {
-    if (finding.witness.empty()) finding.seen = checkers::Sighting{Time{}, Time(scenario.duration)};
+    if (finding.witness.empty()) finding.seen = checkers::Sighting{Time{}, Time(workload_length_)};
     report(std::move(finding));
   }
 
@@ -293,7 +294,8 @@ bool Run::begin(Deployment& deployment) {
     }
   }
 
-  nemesis_.emplace(world, scenario, seed, topology, nodes_, deployment, options_.on_injection);
+  nemesis_.emplace(world, scenario, seed, topology, nodes_, deployment, thread_faults,
+                   options_.on_injection);
   if (options_.on_built)
     options_.on_built(world, scenario.real ? deployment.of_servers() : deployment);
   is_set_up_ = deployment.set_up();
@@ -312,7 +314,37 @@ void Run::work() {
   nemesis_->schedule(began_);
   is_watched_ = true;
   tick();
+  if (has_episodes(scenario)) return run_episodes();
   if (!deployment_->drive_workload()) world.run_for(scenario.duration);
+}
+
+// The first check lets the clients get going, so that the first fault has something to hit.
+void Run::run_episodes() {
+  const auto passes_check = [this] {
+    return deployment_->check_episode() && std::ranges::all_of(broken_, [](const auto& rule) {
+             return rule.second.findings.empty();
+           });
+  };
+  std::set<std::int64_t> turns;
+  for (const FaultSpec& fault : scenario.faults) turns.insert(fault.turn);
+
+  bool goes_on = passes_check();
+  for (const std::int64_t turn : turns) {
+    if (!goes_on || (result.episodes > 0 && world.now() - began_ >= scenario.duration)) break;
+    ++result.episodes;
+    events.add({"episode.begins",
+                "harness",
+                "begins episode " + std::to_string(turn),
+                {},
+                Weight::routine});
+    begin_turn(turn);
+    wait_until([&] { return nemesis_->has_ended(turn); },
+               after(world.now(), scenario.episodes.length));
+    nemesis_->end_turn(turn);
+    goes_on = passes_check();
+  }
+  workload_length_ = world.now() - began_;
+  result.metrics.push_back({"episodes", "episodes", result.episodes});
 }
 
 void Run::settle() {
@@ -423,7 +455,7 @@ RunResult Run::conclude() {
     result.examined.push_back(checkers::examined(*set, count));
   for (const auto& [what, count] : skipped_) result.examined.push_back({std::string(what), count});
   if (!result.service && !result.operations.empty())
-    result.service = service_of(result.operations, Time(scenario.duration));
+    result.service = service_of(result.operations, Time(workload_length_));
   return std::move(result);
 }
 

@@ -100,6 +100,8 @@ class Run {
   bool traces_calls() const { return options_.traces_calls; }
   /// Returns when the workload began, or the start of the run if the workload has not begun yet.
   Time began() const { return began_; }
+  /// Returns the scenario's duration, or how long its episodes have taken. Requires: is_over().
+  Duration workload_length() const { return workload_length_; }
   bool has_begun() const { return is_set_up_; }
   /// Converts a time on the world's clock to the time used in results.
   Time since_begin(Time at) const { return at - (began_ - Time{}); }
@@ -158,6 +160,7 @@ class Run {
   /// A deployment calls this only if it needs the verdict. Requires: the history is complete.
   void check_history();
 
+  ThreadFaults thread_faults;  // The nodes that are programs add themselves.
   /// If set, add_node() leaves each server to this function, which runs it outside the world.
   std::function<sim::NodeId(const std::string& name, sim::Program program)> place_server;
 
@@ -183,6 +186,7 @@ class Run {
     return std::min(left_fault_model_, nemesis_ ? nemesis_->operator_erred_at() : no_deadline);
   }
   bool is_waived(const checkers::Finding& finding) const;
+  void run_episodes();
   void tick();
   void reached(const Probe& probe, std::int32_t subject_id);
   void schedule_branches();
@@ -205,6 +209,7 @@ class Run {
   std::map<std::string_view, std::uint64_t> skipped_;
   std::optional<CountersNearLimits> counters_;
   Time began_{};
+  Duration workload_length_ = scenario.duration;
   Time settled_ = no_deadline;
   Time left_fault_model_ = no_deadline;
   bool is_watched_ = false;  // True from the start of the workload to the audit.

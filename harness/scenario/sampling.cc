@@ -13,6 +13,8 @@ namespace {
 
 // A run has at most this many faults of one family. More faults would only be repetitions.
 constexpr std::size_t max_faults_per_family = 10'000;
+// Most races need two faults: one that changes a role, and one that makes somebody late to notice.
+constexpr Ratio second_fault{3, 4};
 
 template <class T>
 Range<T> one_value(RandomStream random, const Range<T>& range) {
@@ -46,10 +48,17 @@ class FaultSampler {
     const std::string_view missed = checkers::anomaly::not_performed;
     if (!scenario_.chaos.families.empty() && std::ranges::count(scenario_.tolerate, missed) == 0)
       scenario_.tolerate.emplace_back(missed);
+    Families families;
     for (const auto& [name, family] : scenario_.chaos.families) {
-      if (sampled_.stays(SwarmGroup::chaos, "chaos." + name)) sample_family(name, family);
+      if (sampled_.stays(SwarmGroup::chaos, "chaos." + name)) families.emplace_back(name, family);
+    }
+    if (has_episodes(scenario_)) {
+      sample_episodes(std::move(families));
+    } else {
+      for (const auto& [name, family] : families) sample_family(name, family);
     }
     scenario_.chaos = {};
+    scenario_.episodes = {.length = scenario_.episodes.length};
     topology_ = topology_of(scenario_);  // The topology now includes the sampled node lists.
 
     // Removes the faults that have no target with this seed, because their node is not in the
@@ -58,11 +67,89 @@ class FaultSampler {
       return miss_of(*scenario_.system, topology_, fault.kind, fault).has_value();
     });
     for (const FaultSpec& fault : scenario_.faults) sampled_.fault_ids.push_back(fault.id);
-    std::ranges::sort(scenario_.faults, {},
-                      [](const FaultSpec& fault) { return std::tie(fault.at.low, fault.id); });
+    std::ranges::sort(scenario_.faults, {}, [this](const FaultSpec& fault) {
+      return std::tuple<std::int64_t, Duration, const std::string&>(
+          has_episodes(scenario_) ? fault.turn : 0, fault.at.low, fault.id);
+    });
   }
 
  private:
+  using Families = std::vector<std::pair<std::string, FaultFamily>>;
+
+  // A family is drawn as often, beside the others, as its `every` says. Requires: there is one.
+  static const Families::value_type& draw(const Families& families, RandomStream& random) {
+    const auto first = [&](const auto& one) { return random.exponential(one.second.every); };
+    std::vector<Duration> times(families.size());
+    std::ranges::transform(families, times.begin(), first);
+    return families[static_cast<std::size_t>(std::ranges::min_element(times) - times.begin())];
+  }
+
+  bool restarts_server(const Families::value_type& family) const {
+    const NodeSet* const set = find_set(topology_, family.second.node);
+    const std::string& node =
+        set != nullptr && !set->nodes.empty() ? set->nodes.front() : family.second.node;
+    return info_of(*family_kind(family.first, family.second)).restart_after &&
+           std::ranges::count(topology_.clients, node) == 0;
+  }
+
+  void sample_episodes(Families others) {
+    std::erase_if(others, [this](const auto& one) {
+      return miss_of(*scenario_.system, topology_, *family_kind(one.first, one.second), one.second)
+          .has_value();
+    });
+    Families restarts;
+    std::erase_if(others, [&](const auto& one) {
+      if (restarts_server(one)) restarts.push_back(one);
+      return restarts_server(one);
+    });
+    if (others.empty() && restarts.empty()) return;
+
+    std::int64_t turn = 0;
+    for (const FaultSpec& fault : scenario_.faults) turn = std::max(turn, fault.turn);
+    // An episode ends as soon as its faults have, so more fit than their length says.
+    const Episodes& episodes = scenario_.episodes;
+    const std::int64_t last =
+        std::min(turn + 1 + 2 * scenario_.duration / episodes.length, turns_max);
+    while (++turn <= last) {
+      RandomStream random = sampled_.source.child("episodes").stream(std::to_string(turn));
+      const std::string aim = episodes.aims.empty()
+                                  ? std::string(any_moment)
+                                  : random.pick(std::span<const std::string>(episodes.aims));
+      const bool is_restart =
+          others.empty() ||
+          (!restarts.empty() && random.chance(episodes.restarts.value_or(Ratio{1, 5})));
+      const auto& first = draw(is_restart ? restarts : others, random);
+      add_to_episode(turn, aim, first);
+      Families seconds = others;
+      std::erase(seconds, first);
+      if (!seconds.empty() && random.chance(second_fault))
+        add_to_episode(turn, aim, draw(seconds, random));
+    }
+  }
+
+  void add_to_episode(std::int64_t turn, const std::string& aim,
+                      const Families::value_type& family) {
+    FaultSpec fault;
+    static_cast<FaultParameters&>(fault) = family.second;
+    fault.kind = *family_kind(family.first, family.second);
+    fault.turn = turn;
+    fault.id = family.first + "-" + std::to_string(turn);
+    const bool is_aimed = aim != any_moment && !waits_for_target(topology_, fault);
+    if (is_aimed) {
+      fault.when = aim;
+      // A hold names the sender of its request, and the probe is reached by the receiver.
+      if (fault.node.empty() && has_target(fault.kind, fault) && !holds_message(fault.kind))
+        fault.node = actor;
+    } else if (!waits_for_target(topology_, fault)) {
+      fault.delay.reset();
+      fault.at = {Duration{}, scenario_.episodes.length / 8};
+    }
+    fix_fault(fault, /*is_picked_late=*/false);
+    const Duration left = scenario_.episodes.length - fault.at.low;
+    if (fault.lasts && fault.lasts->low > left) fault.lasts = {left, left};
+    scenario_.faults.push_back(std::move(fault));
+  }
+
   void sample_family(const std::string& name, const FaultFamily& family) {
     const Chaos& chaos = scenario_.chaos;
     if (chaos.intensity.numerator == 0) return;

@@ -30,6 +30,7 @@ void describe_parameters(Fields& fields, FaultParameters& fault) {
   fields.add("release_when", fault.release_when);
   fields.add("error", fault.error);
   fields.add("topic", fault.topic);
+  fields.add("thread", fault.thread, fixed);
   fields.add("action", fault.action, fixed);
   fields.add("form", fault.form);
 }
@@ -66,7 +67,7 @@ static void describe(Fields& fields, FaultSpec& fault) {
   fields.add("at", fault.at, required);
   fields.add("kind", fault.kind, required);
   fields.add("id", fault.id);
-  fields.add("turn", fault.turn, {.min = 0, .max = 1000, .fixed = true});
+  fields.add("turn", fault.turn, {.min = 0, .max = turns_max, .fixed = true});
   fields.add("occurrence", fault.occurrence, {.min = 1, .max = 1'000'000, .fixed = true});
   describe_parameters(fields, fault);
 }
@@ -105,6 +106,11 @@ void describe(Fields& fields, Scenario& scenario) {
   fields.table("liveness").add("bound", scenario.liveness_bound, at_least_one);
   scenario.spec.add_to(fields);
   fields.add("property", scenario.properties, fixed);
+
+  Fields& episodes = fields.table("episodes", fixed);
+  episodes.add("length", scenario.episodes.length);
+  episodes.add("aims", scenario.episodes.aims);
+  episodes.add("restarts", scenario.episodes.restarts);
 
   Fields& chaos = fields.table("chaos", fixed);
   chaos.add("from", scenario.chaos.from);

@@ -90,6 +90,7 @@ struct FaultParameters {
   /// The topic that a `no_leader` fault or a change of the input affects. If empty, it is the topic
   /// that the program used last, or that of the next input.
   std::string topic;
+  std::string thread;  // The name of the threads of a `late_thread`. If empty, the run draws them.
   std::string action;  // The one of the program's `actions` that a `command` runs.
   std::string form;  // How a `bad_record` is damaged, such as "tombstone". Empty means "malformed".
 
@@ -101,6 +102,8 @@ inline bool has_target(FaultKind kind, const FaultParameters& fault) {
   return info_of(kind).takes_node && fault.groups.empty();
 }
 
+inline constexpr std::int64_t turns_max = 1000;
+
 /// A fault at a stated time. Times count from the start of the workload.
 struct FaultSpec : FaultParameters {
   FaultKind kind = FaultKind::power_loss;
@@ -108,7 +111,8 @@ struct FaultSpec : FaultParameters {
   /// Names the fault's random streams, so that they stay the same when other faults are removed.
   /// Defaults to the kind and the time.
   std::string id;
-  /// If positive, `at` counts from the beginning of this turn of a batch (Run::begin_turn()).
+  /// If positive, `at` counts from the beginning of this episode, or of this turn of a batch
+  /// (Run::begin_turn()).
   std::int64_t turn = 0;
   /// The fault begins when its probe is reached for this time, counted from `at`.
   std::int64_t occurrence = 1;
@@ -139,6 +143,23 @@ struct Chaos {
 
   bool operator==(const Chaos&) const;
 };
+
+/// Divides the workload into episodes, for servers whose start is expensive. Each has one or two
+/// faults of the families of [chaos], and ends with their healing and a check. The workload ends
+/// with the first episode that fails its check. docs/testing/hunting.md#episodes is the guide.
+struct Episodes {
+  Duration
+      length{};  // The longest time from the start of an episode to its healing, or 0 for none.
+  /// An episode draws one of these probes, or `any_moment`. Those of its faults that state no
+  /// `when` wait for it, and those that state no `node` either hit the node that reaches it.
+  std::vector<std::string> aims{};
+  /// The share of the episodes that restart a server. A hunt measures what it can afford, and
+  /// otherwise it is a fifth.
+  std::optional<Ratio> restarts{};
+
+  bool operator==(const Episodes&) const = default;
+};
+inline constexpr std::string_view any_moment = "any moment";
 
 /// A branch reseeds the run's random streams at time `at`. This changes the later latencies, client
 /// pauses and losses at a power failure, but not the times of faults. Before `at`, the run is
@@ -212,6 +233,7 @@ struct Scenario {
   NetworkModel network;
   DiskModel disk;
   Chaos chaos;
+  Episodes episodes;
   std::vector<FaultSpec> faults;
   /// If set, the scenario is a saved failure, which Targeting::retargeted() adapts to a changed
   /// program. It is the time of the request that triggered the first fault.
@@ -227,6 +249,8 @@ struct Scenario {
 
   bool operator==(const Scenario&) const;
 };
+
+inline bool has_episodes(const Scenario& scenario) { return scenario.episodes.length > Duration{}; }
 
 /// Declares the keys of the harness and the keys of the scenario's system.
 void describe(Fields& fields, Scenario& scenario);

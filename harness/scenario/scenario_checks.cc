@@ -41,6 +41,7 @@ class ScenarioChecker {
 
     check_faults();
     check_families();
+    check_episodes();
     if (problems_.was_read("duration")) check_times();
 
     if (!scenario_.expect.finding.empty() || !problems_.was_read("expect.finding")) return;
@@ -58,8 +59,13 @@ class ScenarioChecker {
         problems_.add(path + ".id", "another fault has the same id");
       if (fault.occurrence > 1 && fault.when.empty())
         problems_.add(path + ".occurrence", "this counts a probe: name it with when = ...");
-      if (fault.turn > 0 && !topology_.has_turns)
-        problems_.add(path + ".turn", "only an application with input_turns = true has turns");
+      if (fault.turn > 0 && !topology_.has_turns && !has_episodes(scenario_))
+        problems_.add(path + ".turn",
+                      "this needs [episodes], or an application with input_turns = true");
+      if (has_episodes(scenario_) && fault.turn == 0)
+        problems_.add(path, "with [episodes], each fault needs its episode: add turn = 1");
+      if (has_episodes(scenario_) && fault.at.high >= scenario_.episodes.length)
+        problems_.add(path + ".at", "its episode ends before this time");
       if (fault.turn == 0 && topology_.has_turns)
         problems_.add(path, "with input_turns = true, each fault needs a turn: add turn = 1");
       if (problems_.was_read(path + ".kind")) check_fault(path, fault, fault.kind);
@@ -83,6 +89,27 @@ class ScenarioChecker {
         problems_.add(path, unknown_word("fault", name, known) + " (or set kind = ...)");
       }
     }
+  }
+
+  void check_episodes() {
+    const Episodes& episodes = scenario_.episodes;
+    if (!has_episodes(scenario_)) {
+      if (episodes != Episodes() && problems_.was_read("episodes.length"))
+        problems_.add("episodes", "expected a 'length', such as \"8s\"");
+      return;
+    }
+    if (!topology_.has_server_programs)
+      return problems_.add("episodes", "episodes need servers that are programs: use --cluster");
+    for (std::size_t i = 0; i < episodes.aims.size(); ++i) {
+      std::vector<std::string_view> known(topology_.probes.begin(), topology_.probes.end());
+      known.push_back(any_moment);
+      if (std::ranges::count(known, episodes.aims[i]) == 0)
+        problems_.add(item_path("episodes.aims", i),
+                      unknown_word("probe", episodes.aims[i], known));
+    }
+    const Chaos& chaos = scenario_.chaos;
+    if (chaos != Chaos{.families = chaos.families})
+      problems_.add("chaos", "with [episodes], 'from', 'until' and 'intensity' have no meaning");
   }
 
   void check_times() {
@@ -139,7 +166,8 @@ class ScenarioChecker {
     check("groups", !fault.groups.empty(), kind == FaultKind::partition);
     if (!fault.groups.empty() && !(fault.node.empty() && fault.peer.empty()))
       problems_.add(path + ".groups", "a partition has either 'groups', or 'node' and 'peer'");
-    check("delay", fault.delay.has_value(), waits_for_target(topology_, fault));
+    check("delay", fault.delay.has_value(),
+          waits_for_target(topology_, fault) || !scenario_.episodes.aims.empty());
     check("for", fault.lasts.has_value(), info.lasts.has_value());
     check("restart_after", fault.restart_after.has_value(), info.restart_after.has_value());
     check("latency", fault.latency.has_value(), info.latency || kind == FaultKind::error_response);
@@ -158,6 +186,7 @@ class ScenarioChecker {
     check("form", !fault.form.empty(),
           kind == FaultKind::bad_record || kind == FaultKind::lasting_error ||
               kind == FaultKind::add_instance);
+    check("thread", !fault.thread.empty(), kind == FaultKind::late_thread);
     check("action", !fault.action.empty(), runs_action(kind));
     check("share", fault.share.has_value(), info.share.has_value());
 

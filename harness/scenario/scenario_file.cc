@@ -9,7 +9,7 @@
 namespace faultline::harness {
 
 ReadScenario read_scenario(const System& system, std::string_view text, std::string_view name,
-                           std::span<const std::string> settings) {
+                           std::span<const std::string> settings, const Scenario* cluster) {
   ParsedToml parsed = parse_toml(text);
   Problems problems;
   for (Problem& problem : parsed.problems) problems.unparsed(std::move(problem));
@@ -24,6 +24,8 @@ ReadScenario read_scenario(const System& system, std::string_view text, std::str
   ReadScenario read{Scenario(system), {}};
   read.scenario.name = name;
   fields_of(read.scenario).read({problems, parsed.root, ""});
+  if (cluster != nullptr && has_episodes(read.scenario))
+    system.hosting().borrow_programs(read.scenario, *cluster);
   if (problems.all_was_parsed()) check_scenario(read.scenario, problems);
 
   read.notes = problems.notes();

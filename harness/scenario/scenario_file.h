@@ -21,8 +21,10 @@ struct ReadScenario {
 
 /// Reads `text`. `name` is the scenario's name if the file states none. `settings` are KEY=VALUE
 /// pairs that override the file.
+/// For `cluster`, see Hosting::borrow_programs().
 ReadScenario read_scenario(const System& system, std::string_view text, std::string_view name,
-                           std::span<const std::string> settings = {});
+                           std::span<const std::string> settings = {},
+                           const Scenario* cluster = nullptr);
 
 /// Returns the system that the `system` key in `text` selects, or the first of `systems` if the key
 /// is absent. Errors: invalid_argument.

@@ -22,6 +22,7 @@ std::string fault_text(const Topology& topology, const FaultSpec& fault) {
   // The word "partition" alone would suggest a topic partition.
   const bool is_cut = fault.kind == harness::FaultKind::partition;
   std::string text = is_cut ? "network partition" : spoken(info.name);
+  if (!fault.thread.empty()) text += " '" + fault.thread + "'";
 
   const bool of_all =
       fault.kind == harness::FaultKind::split || fault.kind == harness::FaultKind::swizzle;
@@ -39,7 +40,8 @@ std::string fault_text(const Topology& topology, const FaultSpec& fault) {
                             : fmt::format("occurrence {} of {}", fault.occurrence, fault.when);
   text += fault.when.empty() ? " at " : fmt::format(" at {} after ", request);
   text += in_seconds(fault.at.low);
-  if (fault.turn > 0) text += fmt::format(" of turn {}", fault.turn);
+  if (fault.turn > 0)
+    text += fmt::format(" of {} {}", topology.has_episodes ? "episode" : "turn", fault.turn);
   return fault.lasts ? text + " for " + in_seconds(fault.lasts->low) : text;
 }
 

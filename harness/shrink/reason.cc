@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include <map>
 #include "base/suggest.h"
 #include "harness/why/explainer.h"
 
@@ -75,12 +76,15 @@ RunOutcome outcome_of(const harness::RunResult& result) {
 }
 
 RunOutcome outcome_of_run(const harness::Scenario& scenario, std::uint64_t seed) {
-  std::set<std::string> injected;
-  const auto note = [&](const FaultSpec& fault, const std::string&) { injected.insert(fault.id); };
+  std::map<std::string, std::string> injected;  // The late threads, by the id of the fault.
+  const auto note = [&](const FaultSpec& fault, const std::string&) {
+    injected[fault.id] = fault.thread;
+  };
   RunOutcome outcome = outcome_of(harness::run_scenario(scenario, seed, {.on_injection = note}));
   for (std::size_t index = 0; index < scenario.faults.size(); ++index) {
     const std::string& id = scenario.faults[index].id;
     if (!id.empty() && !injected.contains(id)) outcome.unfired.push_back(index);
+    outcome.threads.push_back(id.empty() || !injected.contains(id) ? "" : injected[id]);
   }
   return outcome;
 }

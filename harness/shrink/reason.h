@@ -43,6 +43,8 @@ struct RunOutcome {
   /// The faults that have an id and were never injected, as indices into the scenario's faults.
   /// Only outcome_of_run() sets it.
   std::vector<std::size_t> unfired{};
+  /// The threads that each fault has made late, or an empty string. It is set like `unfired`.
+  std::vector<std::string> threads{};
 
   bool has(std::string_view rule) const;
 };

@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include <deque>
 #include "base/random.h"
 #include "harness/run/run.h"
 #include "harness/scenario/sampling.h"
@@ -22,11 +23,11 @@ class ShrinkRuns {
   explicit ShrinkRuns(const ShrinkOptions& options) : options_(options) {}
 
   /// Returns all failures of the original run. Errors: cancelled; resource_exhausted if no process
-  /// could be started.
+  /// could be started. A run with episodes is too expensive to be checked for determinism here.
   Result<RunOutcome> failures_of(const Candidate& run) {
     std::optional<RunOutcome> found;
     run_all(
-        std::span(&run, 1), /*twice=*/true,
+        std::span(&run, 1), /*twice=*/!has_episodes(*run.scenario),
         [&](std::size_t, RunOutcome failures) { found = std::move(failures); }, options_.stop);
     if (found) return failed_[key_of(run)] = *std::move(found);
     if (options_.stop()) return Error(Errc::cancelled, "stopped before the first run had ended");
@@ -45,7 +46,10 @@ class ShrinkRuns {
   }
 
   void heed_time() { heeds_time_ = true; }
-  bool must_stop() const { return options_.stop() || (heeds_time_ && options_.is_out_of_time()); }
+  bool must_stop() const {
+    return options_.stop() || progress_.runs >= options_.runs_max ||
+           (heeds_time_ && options_.is_out_of_time());
+  }
 
   bool fails(const harness::Scenario& scenario, std::uint64_t seed) {
     const Candidate candidate{&scenario, seed};
@@ -125,11 +129,52 @@ class ShrinkRuns {
 harness::Scenario tidied(harness::Scenario scenario) {
   scenario.system->shrinking().drop_requirements(scenario);
   for (harness::FaultSpec& fault : scenario.faults) {
-    const bool samples =
-        fault.kind == harness::FaultKind::split || fault.kind == harness::FaultKind::bridge;
+    const bool samples = fault.kind == FaultKind::split || fault.kind == FaultKind::bridge ||
+                         fault.kind == FaultKind::late_thread;
     if (!samples) fault.id.clear();
   }
   return scenario;
+}
+
+// Returns the smallest of these that fails: the last episode alone, with any of a few seeds; the
+// last two, four and so on; all that have run. A run ends with the first episode that fails its
+// check, so the cause is mostly in the last one. Each late thread gets the name that was drawn for
+// it.
+std::pair<Scenario, std::uint64_t> cut_to_episodes(const Scenario& sampled, std::uint64_t seed,
+                                                   const RunOutcome& failures, ShrinkRuns& runs) {
+  constexpr std::uint64_t seeds_of_last_episode = 3;
+  Scenario fired = sampled;
+  fired.faults.clear();
+  std::vector<std::int64_t> turns;
+  for (std::size_t i = 0; i < sampled.faults.size(); ++i) {
+    if (std::ranges::count(failures.unfired, i) > 0) continue;
+    turns.push_back(sampled.faults[i].turn);
+  }
+  turns.erase(std::unique(turns.begin(), turns.end()), turns.end());
+  // An episode without a fault takes time, so only those after the end can go unnoticed.
+  for (std::size_t i = 0; i < sampled.faults.size(); ++i) {
+    if (turns.empty() || sampled.faults[i].turn > turns.back() + 1) continue;
+    fired.faults.push_back(sampled.faults[i]);
+    if (i < failures.threads.size() && !failures.threads[i].starts_with('#'))
+      fired.faults.back().thread =
+          failures.threads[i].empty() ? sampled.faults[i].thread : failures.threads[i];
+  }
+
+  std::deque<Scenario> cuts;
+  std::vector<Candidate> candidates;
+  for (std::size_t kept = 1; kept < turns.size(); kept *= 2) {
+    Scenario& cut = cuts.emplace_back(fired);
+    std::erase_if(cut.faults, [&](const FaultSpec& fault) {
+      return fault.turn < turns[turns.size() - kept] || fault.turn > turns.back();
+    });
+    for (std::uint64_t i = 0; i < (kept == 1 ? seeds_of_last_episode : 1); ++i)
+      candidates.push_back({&cut, seed + i});
+  }
+  candidates.push_back({&fired, seed});
+  runs.show(sampled, "episodes");
+  const std::optional<std::size_t> failing = runs.first_failing(candidates);
+  if (!failing) return {sampled, seed};
+  return {*candidates[*failing].scenario, candidates[*failing].seed};
 }
 
 using Fix = harness::Scenario (*)(harness::Scenario scenario);
@@ -189,8 +234,16 @@ Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed,
   const RunOutcome failures = TRY(runs.failures_of({&sampled, seed}));
   runs.look_for(TRY(signature_of(failures, scenario.expect, options.rule)));
 
-  const harness::Scenario tidy = tidied(sampled);
-  const bool still_fails = runs.fails(tidy, seed);
+  harness::Scenario first = sampled;
+  std::uint64_t first_seed = seed;
+  if (has_episodes(sampled)) {
+    std::tie(first, first_seed) = cut_to_episodes(sampled, seed, failures, runs);
+  } else if (const harness::Scenario tidy = tidied(sampled); runs.fails(tidy, seed)) {
+    first = tidy;
+  }
+  const std::vector<std::size_t> unfired =
+      has_episodes(sampled) ? runs.outcome_of_failed({&first, first_seed}).unfired
+                            : failures.unfired;
   const std::vector<Fix> fixes = fixes_of(sampled, seed, runs);
   const auto same_cause = [&](const Candidate& smaller) {
     const auto helps = [&](Fix fix) { return !runs.fails(fix(*smaller.scenario), smaller.seed); };
@@ -198,7 +251,7 @@ Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed,
   };
 
   Smallest smallest = find_smallest(
-      still_fails ? tidy : sampled, seed,
+      first, first_seed,
       [&](std::span<const Candidate> candidates) { return runs.first_failing(candidates); },
       {.max_tries = options.max_tries,
        .rule = runs.rule(),
@@ -206,7 +259,7 @@ Result<Shrunk> shrink(const harness::Scenario& scenario, std::uint64_t seed,
        .on_search = [&](const harness::Scenario& smaller,
                         std::string_view what) { runs.show(smaller, what); },
        .same_cause = same_cause,
-       .unfired = failures.unfired,
+       .unfired = unfired,
        .on_coarse_end = [&] { runs.heed_time(); }});
   const RunOutcome& left = runs.outcome_of_failed({&smallest.scenario, smallest.seed});
 

@@ -31,6 +31,7 @@ struct ShrinkOptions {
   std::string rule;
   unsigned jobs = 1;             // The number of worker processes.
   std::uint64_t max_tries = 64;  // The maximum number of seeds to try for each smaller scenario.
+  std::uint64_t runs_max = UINT64_MAX;  // Shrinking ends after about this many runs.
   /// The shrinker calls this function several times a second.
   std::function<void(const ShrinkProgress&)> on_progress = [](const ShrinkProgress&) {};
   /// If this function returns true, shrinking ends with the smallest scenario so far.

@@ -27,9 +27,12 @@ Result<Shrunk> shrink_failure(const Failure& found, const InvestigateOptions& op
                           now.runs);
   };
   search.is_out_of_time = options.is_out_of_time;
+  const bool is_limited = options.shrinking == Extent::within_budget;
+  const bool counts_runs = has_episodes(found.scenario);
+  if (is_limited && counts_runs) search.runs_max = options.episode_runs_max;
   search.stop = [&] {
-    return options.stop() || (options.shrinking == Extent::within_budget &&
-                              std::chrono::steady_clock::now() >= deadline);
+    return options.stop() ||
+           (is_limited && !counts_runs && std::chrono::steady_clock::now() >= deadline);
   };
 
   Result<Shrunk> shrunk = shrink(found.scenario, found.seed, search);
@@ -108,6 +111,7 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
   const auto started = std::chrono::steady_clock::now();
   TRY(failure.scenario.system->hosting().prepare(failure.scenario));
   Duration budget = options.budget;
+  if (has_episodes(failure.scenario) && options.episode_runs_max == 0) budget = {};
   if (options.shrinking == Extent::to_the_end ||
       (options.shrinking == Extent::within_budget && budget > Duration{})) {
     const Result<Shrunk> shrunk = shrink_failure(failure, options);

@@ -82,6 +82,8 @@ struct InvestigateOptions {
   /// The number of runs per instant of the curve, and the minimum number of runs per part.
   std::uint32_t branches = 16;
   std::uint64_t max_tries = 64;  // See ShrinkOptions. A value of 1 keeps the original seed.
+  /// With episodes, this many runs take the place of the budget of Shrinking::within_budget.
+  std::uint64_t episode_runs_max = 12;
   /// This function is called several times a second. `doing` is a text such as "leaving out parts".
   std::function<void(std::string_view doing, std::uint64_t runs)> on_progress =
       [](std::string_view, std::uint64_t) {};

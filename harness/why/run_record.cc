@@ -122,8 +122,10 @@ RecordedRun record_in_this_process(const Scenario& scenario, std::uint64_t seed,
     capture.emplace(built, reports::CaptureOptions{decoder, Time{}, keeps_message, on_abandoned});
   };
   options.on_injection = [&](const FaultSpec& fault, const std::string& node) {
-    EventLog(*world, listener)
-        .add(fault_event(fault, node, Time(record.set_up_time + scenario.duration) - world->now()));
+    const Duration left = has_episodes(scenario)
+                              ? Duration::max()
+                              : Time(record.set_up_time + scenario.duration) - world->now();
+    EventLog(*world, listener).add(fault_event(fault, node, left));
   };
 
   decoder = explainer_of(scenario).add_event_sources(options, scenario);

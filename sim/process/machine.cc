@@ -64,6 +64,15 @@ class SupervisedMachine final : public Machine, private Inspector {
       supervisor->hold_timers(is_on);
   }
 
+  std::vector<ThreadName> threads_at_work(Duration within) override {
+    const std::shared_ptr<Supervisor> supervisor = running_.lock();
+    return supervisor ? supervisor->scheduler().threads_at_work(within) : std::vector<ThreadName>();
+  }
+
+  void set_lateness(const std::string& id, const std::optional<Lateness>& lateness) override {
+    if (const auto supervisor = running_.lock()) supervisor->scheduler().set_lateness(id, lateness);
+  }
+
   Result<> erase_files() override {
     auto fresh = std::make_shared<Container>(container_->options());
     TRY(fresh->open());

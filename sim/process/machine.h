@@ -22,6 +22,7 @@
 
 #include "base/result.h"
 #include "runtime/env.h"
+#include "sim/process/lateness.h"
 
 namespace faultline::sim::process {
 
@@ -181,6 +182,12 @@ class Machine {
   /// While this is on, no timer wakes the running process. The network and signals still do, and
   /// the timers that are due then fire too. In real time this does nothing.
   virtual void hold_timers(bool /*is_on*/) {}
+  /// Returns the threads of the running process that have had a turn in the last `within`. In real
+  /// time there are none.
+  virtual std::vector<ThreadName> threads_at_work(Duration /*within*/) { return {}; }
+  /// Begins a lateness, or ends the one with this id. It also ends with the process.
+  virtual void set_lateness(const std::string& /*id*/,
+                            const std::optional<Lateness>& /*lateness*/) {}
   /// Discards all files that the program has written, so that it next starts in a fresh container.
   /// Errors: unsupported in real time; as supervised().
   virtual Result<> erase_files() {

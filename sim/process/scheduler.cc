@@ -139,12 +139,58 @@ void Scheduler::count_call() {
 Thread* Scheduler::choose_thread() {
   is_turn_over_ = false;
   wake_retries(resumes_per_retry);
-  if (Thread* thread = random_ready_thread()) return thread;
+  Thread* thread = random_ready_thread();
+  if (thread == nullptr) {
+    wake_retries(1);
+    if (has_asynchronous_signals_) expect_signals();
+    wake_by_signals();
+    thread = random_ready_thread();
+  }
+  if (thread == nullptr) return nullptr;
 
-  wake_retries(1);
-  if (has_asynchronous_signals_) expect_signals();
-  wake_by_signals();
-  return random_ready_thread();
+  if (thread->number == 0) thread->number = ++threads_numbered_;
+  thread->last_turn = env_.clock.now();
+  thread->late_until = {};
+  return thread;
+}
+
+// A thread gets the name of its creator, and may take its own at any time.
+std::string Scheduler::shared_name_of(Thread& thread) const {
+  if (thread.shared_name) return *thread.shared_name;
+  const std::string name = thread.tracee.name();
+  if (thread.is_leader() || name == Tracee(thread.process->id).name()) return "";
+  return thread.shared_name.emplace(shared_thread_name(name));
+}
+
+std::vector<ThreadName> Scheduler::threads_at_work(Duration within) {
+  std::vector<ThreadName> names;
+  for (Thread& thread : threads) {
+    if (thread.number != 0 && thread.state != Thread::State::ended &&
+        env_.clock.now() - thread.last_turn <= within)
+      names.push_back({shared_name_of(thread), thread.number});
+  }
+  return names;
+}
+
+void Scheduler::set_lateness(const std::string& id, std::optional<Lateness> lateness) {
+  if (lateness) {
+    latenesses_.insert_or_assign(id, *std::move(lateness));
+  } else {
+    latenesses_.erase(id);
+  }
+}
+
+// Draws the delay of a thread that has just been woken. A signal ends the delay.
+bool Scheduler::is_late(Thread& thread) {
+  if (std::exchange(thread.was_woken, false)) {
+    for (auto& [id, lateness] : latenesses_) {
+      const bool is_hit = lateness.shared_name.empty()
+                              ? lateness.numbers.contains(thread.number)
+                              : shared_name_of(thread) == lateness.shared_name;
+      if (is_hit) thread.late_until = now() + lateness.delays.between(Duration{}, lateness.longest);
+    }
+  }
+  return thread.late_until > now() && !thread.is_signalled;
 }
 
 // The kernel delivers a signal to the first running thread that does not block the signal. So the
@@ -152,7 +198,7 @@ Thread* Scheduler::choose_thread() {
 Thread* Scheduler::random_ready_thread() {
   std::vector<Thread*> ready;
   for (Thread& thread : threads) {
-    if (thread.state != Thread::State::ready) continue;
+    if (thread.state != Thread::State::ready || is_late(thread)) continue;
     if (thread.is_signalled && ++signalled_turns_ <= signalled_turns_max) return &thread;
     // Another thread may take a signal of the process meanwhile, and wake_by_signals() looks again.
     if (thread.is_signalled && thread.tracee.pending_signals() != 0) thread.is_signalled = false;
@@ -192,6 +238,8 @@ std::optional<Outcome> Scheduler::begin_wait(Thread& thread, Wait wait) {
 void Scheduler::wake(Thread& thread, std::optional<long> result) {
   ENSURE(thread.state == Thread::State::waiting);
   thread.state = Thread::State::ready;
+  // The end of a disk operation and a retry are steps of one call, and no new reason to run.
+  thread.was_woken = !thread.wait.result && thread.wait.until != Wait::Until::others_ran;
   if (thread.call) thread.call->result = result;
   thread.wait = {};
 }
@@ -235,7 +283,10 @@ void Scheduler::wake_by_time() {
 
 Time Scheduler::next_deadline() const {
   Time next = no_deadline;
-  for (const Thread& thread : threads) next = std::min(next, thread.wait.deadline);
+  for (const Thread& thread : threads) {
+    const bool is_held = thread.state == Thread::State::ready && thread.late_until != Time{};
+    next = std::min(next, is_held ? thread.late_until : thread.wait.deadline);
+  }
   return next;
 }
 

@@ -7,6 +7,7 @@
 
 #include <ctime>
 #include <list>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -88,6 +89,12 @@ class Scheduler {
   /// Begins a turn. Returns: nullptr if no thread can run.
   Thread* choose_thread();
 
+  // --- Late threads. ---
+
+  /// These implement Machine::threads_at_work() and Machine::set_lateness().
+  std::vector<ThreadName> threads_at_work(Duration within);
+  void set_lateness(const std::string& id, std::optional<Lateness> lateness);
+
   // --- Waits. ---
 
   /// Returns: the outcome of the call if a signal or its deadline ends the wait at once. Otherwise
@@ -126,6 +133,8 @@ class Scheduler {
   static constexpr Duration uptime = 24h;
 
   Thread* random_ready_thread();
+  bool is_late(Thread& thread);
+  std::string shared_name_of(Thread& thread) const;
   void wake_retries(std::uint64_t resumes_min);
 
   Env& env_;
@@ -136,6 +145,8 @@ class Scheduler {
   StepCost cost_;
   std::int64_t calls_since_step_ = 0;
   std::uint64_t resumes_ = 0;
+  std::uint64_t threads_numbered_ = 0;
+  std::map<std::string, Lateness> latenesses_;
   int signalled_turns_ = 0;  // The number of consecutive turns that a signalled thread has taken.
   bool is_turn_over_ = false;
   bool expects_signals_ = false;

@@ -33,6 +33,7 @@ class Supervisor {
   void hold_timers(bool is_on) {
     if (std::exchange(holds_timers_, is_on) != is_on) wake();
   }
+  Scheduler& scheduler() { return scheduler_; }
 
   // These implement Inspector.
   bool listens(std::uint16_t port) const { return handlers_.sockets.listens(port); }

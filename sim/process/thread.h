@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string>
 #include <variant>
 #include <vector>
 
@@ -121,6 +122,13 @@ struct Thread {
   std::uint64_t turns = 0;     // How often it has been run up to a stop.
   Time held_until{};           // See FileWatcher::before().
   Duration processor_time{};
+
+  // These members serve late threads (lateness.h).
+  std::uint64_t number = 0;                // It is 0 until the thread's first turn.
+  std::optional<std::string> shared_name;  // It is set once the thread has a name of its own.
+  Time last_turn{};
+  bool was_woken = false;  // No delay has been drawn for that yet.
+  Time late_until{};
 
   std::optional<Call> call;          // The call at which the thread has stopped.
   Wait wait;                         // This is empty unless the thread is waiting.

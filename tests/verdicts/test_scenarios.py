@@ -303,6 +303,16 @@ def test_retention_takes_records_from_a_share_group(run):
     assert "never processed" in line and "completed no delete_topic" in line
 
 
+def test_a_producer_with_a_rate_keeps_it_while_one_partition_has_no_leader(run):
+    text = 'cluster.brokers = 3\ntopic = [{ name = "t", partitions = 3, replication = 1 }]\n'
+    text += 'producer = [{ name = "w", rate = 300, batch = 1, in_flight = 10 }]\n'
+    assert re.search(r"acknowledged +60\d records", run(text).stdout)
+    text += 'fault = [{ at = "0s", kind = "pause", node = "leader of t-0", for = "2s" }]'
+    acknowledged = int(re.search(r"acknowledged +(\d+) records", run(text).stdout)[1])
+    assert 400 < acknowledged < 450
+    assert "the partitions take turns" in run(text, "--set=producer[0].keys=2", status=2).stderr
+
+
 def test_the_first_line_has_what_a_weak_producer_risks(run):
     weak = THREE.replace('"w"', '"w", acks = "1", idempotent = false')
     assert "acks=1" not in first_line(run(weak))

@@ -30,6 +30,15 @@ class ProgramsDeployment final : public Deployment {
 
   bool set_up() override { return is_set_up_ = servers_.await_ready(); }
 
+  // Most checkers of these histories need the final programs, so only progress is checked.
+  bool check_episode() override {
+    if (!servers_.await_ready()) return false;
+    const Time since = run_.world.now();
+    run_.wait_until([&] { return has_written_since(since) || have_ended(clients_); },
+                    after(since, run_.scenario.liveness_bound));
+    return has_written_since(since);
+  }
+
   void settle() override {
     const bool are_ready = servers_.await_ready();
     if (are_ready) await_write();
@@ -68,14 +77,16 @@ class ProgramsDeployment final : public Deployment {
   std::vector<reports::Row> status() const override { return servers_.status(); }
 
  private:
+  bool has_written_since(Time since) const {
+    return std::ranges::count(history_.writes_since(since), checkers::Outcome::ok,
+                              &reports::Operation::outcome) > 0;
+  }
+
   // The clients go on until a write succeeds. A client that begins none may be waiting on a
   // connection that a fault has silenced, so it is restarted once.
   void await_write() {
     const Time since = run_.world.now();
-    const auto has_succeeded = [&] {
-      return std::ranges::count(history_.writes_since(since), checkers::Outcome::ok,
-                                &reports::Operation::outcome) > 0;
-    };
+    const auto has_succeeded = [&] { return has_written_since(since); };
     const auto await = [&] {
       run_.wait_until([&] { return has_succeeded() || have_ended(clients_); },
                       after(run_.world.now(), run_.scenario.liveness_bound));

@@ -80,6 +80,16 @@ bool KafkaDeployment::drive_workload() {
   return true;
 }
 
+bool KafkaDeployment::check_episode() {
+  if (!servers_->await_ready()) return false;
+  const Time healed = state_->now();
+  const auto has_recovered = [&] {
+    return state_->view->not_converged().empty() && clients_->have_worked_since(healed);
+  };
+  return run_.wait_until(has_recovered, after(healed, catch_up_bound(run_.scenario))) &&
+         !suspects_failure(*state_);
+}
+
 void KafkaDeployment::stop_workload() {
   clients_->note_end_of_workload();
   clients_->stop();

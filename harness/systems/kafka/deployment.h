@@ -21,6 +21,7 @@ class KafkaDeployment : public Deployment {
   bool set_up() override;
   void start_workload() override;
   bool drive_workload() override;
+  bool check_episode() override;
   void stop_workload() override;
   void settle() override;
   void check() override;

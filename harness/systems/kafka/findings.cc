@@ -211,6 +211,22 @@ void count_share_records(RunResult& result) {
 
 }  // namespace
 
+bool suspects_failure(RunState& state) {
+  if (!state.unexpected_errors.empty() && !tolerates(state.scenario, anomaly::server_error))
+    return true;
+  if (!state.spec.checks.log) return false;
+  const std::vector<Exemption> exemptions = state.run.result.exemptions;
+  const checkers::LogPromises promises = promises_of(state);
+  state.run.result.exemptions = exemptions;  // The last check adds them, once.
+  checkers::LogHistory history = state.recorder.history();
+  checkers::count_times_from(state.run.began(), history);
+  add_ages_and_sizes(state, promises, history);
+  return std::ranges::any_of(
+      checkers::check_run_log(history, promises).findings, [](const Finding& one) {
+        return one.failure && checkers::rule_of(one.anomaly).severity == checkers::Severity::safety;
+      });
+}
+
 void report_unexpected_errors(const RunState& state) {
   Run& run = state.run;
   for (const UnexpectedError& unexpected_error : state.unexpected_errors) {

@@ -36,4 +36,7 @@ void collect_findings(RunState& state, const Evidence& evidence);
 /// The part of collect_findings() that reports `state.unexpected_errors`.
 void report_unexpected_errors(const RunState& state);
 
+/// Checks the history so far. That is no verdict, because a later operation may explain a finding.
+bool suspects_failure(RunState& state);
+
 }  // namespace faultline::harness

@@ -69,7 +69,7 @@ class OmissionList {
       bool has_committed = false;
       for (const checkers::LogOperation& commit : history.operations) {
         if (commit.kind != checkers::OperationKind::commit ||
-            commit.invoked - Time{} >= state_.scenario.duration ||
+            commit.invoked - Time{} >= state_.run.workload_length() ||
             history.groups[history.details_of(commit).group] != group.name)
           continue;
         has_committed = has_committed || commit.outcome == checkers::Outcome::ok;
@@ -91,8 +91,8 @@ class OmissionList {
   // The length of an outage that only the healing has ended would read like a time to recover.
   // Shorter waits than a quarter of the run may just have begun late.
   void add_lasting_outages() {
-    const Time end = Time{} + state_.scenario.duration;
-    const Duration shortest = std::max<Duration>(state_.scenario.duration / 4, 1s);
+    const Time end = Time{} + state_.run.workload_length();
+    const Duration shortest = std::max<Duration>(state_.run.workload_length() / 4, 1s);
     const checkers::Service& service = *result_.service;
     const auto add = [&](const std::string& what) {
       result_.omissions.push_back({what + " did not resume before the workload ended", "", true});

@@ -29,6 +29,7 @@ class KafkaSystem : public System,
   bool can_reach(const Probe& probe, const Scenario& scenario) const override;
   std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override;
   void record_environment(Scenario& scenario, bool is_from_report) const override;
+  void borrow_programs(Scenario& scenario, const Scenario& cluster) const override;
   Result<std::vector<std::string>> fit_to_cluster(Scenario& scenario,
                                                   const Scenario& cluster) const override;
   bool is_forkable(const Scenario& scenario) const override;

@@ -48,7 +48,7 @@ void RunState::report_service() {
       if (kinds.contains({wait.lane, writes})) requests.emplace_back(wait).writes = writes;
     }
   }
-  run.result.service = service_of(requests, Time(run.scenario.duration));
+  run.result.service = service_of(requests, Time(run.workload_length()));
 }
 
 void RunState::report_sessions() {

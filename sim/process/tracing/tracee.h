@@ -62,6 +62,7 @@ class Tracee {
   bool is_stopped() const;
   /// Returns whether the thread computes, and neither sleeps, has stopped nor has ended.
   bool is_running() const { return status_field("State:").starts_with('R'); }
+  std::string name() const { return status_field("Name:"); }
   /// Waits for a stop or an end that is certain to come. Returns: the status of waitpid().
   int await() const;
   /// Returns the id of the thread whose creation caused this stop.

@@ -271,6 +271,12 @@ def test_programs_get_only_the_variables_that_the_scenario_names(folder):
     assert "NAMED=" not in log_of("user-0")
 
 
+def test_an_inherited_value_is_no_template(folder):
+    store = server(f"env; {IDLE}", 'inherit_environment = ["NAMED"]')
+    run(0, store, client(), variables={"NAMED": "{{name}} {{"})
+    assert "NAMED={{name}} {{" in log_of("store-0")
+
+
 def test_a_report_replays_in_another_shell_and_folder(folder):
     store = server(f"env; {IDLE}", 'inherit_environment = ["NAMED"]')
     run(1, store, client(LOSES), variables={"NAMED": "one"})

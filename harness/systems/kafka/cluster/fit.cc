@@ -75,7 +75,8 @@ class ClusterFit {
     fit_shape();
     if (is_like_kafka(scenario_)) fit_settings();
     for (const std::string& path : TRY(leave_out_lacks(scenario_))) leave_out(path);
-    fit_faults();
+    // A scenario with episodes was written for programs, and means its faults.
+    if (!has_episodes(scenario_)) fit_faults();
 
     if (const std::vector<Problem> problems = problems_of(scenario_); !problems.empty())
       return Error(Errc::unsupported, problems.front().path + ": " + problems.front().message);
@@ -212,6 +213,12 @@ class ClusterFit {
 };
 
 }  // namespace
+
+void KafkaSystem::borrow_programs(Scenario& scenario, const Scenario& cluster) const {
+  if (cluster.system != scenario.system) return;
+  spec_of(scenario).cluster.program = spec_of(cluster).cluster.program;
+  spec_of(scenario).programs = spec_of(cluster).programs;
+}
 
 Result<std::vector<std::string>> KafkaSystem::fit_to_cluster(Scenario& scenario,
                                                              const Scenario& cluster) const {

@@ -1,6 +1,7 @@
 // Gives the settings of each [[share_group]] to the brokers and to the checker.
 #include <algorithm>
 
+#include "base/text.h"
 #include "broker/client/admin/admin_quotas.h"
 #include "broker/metadata/topic_name.h"
 #include "harness/systems/kafka/linearizability.h"
@@ -8,7 +9,6 @@
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/server_settings.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
-#include "base/text.h"
 
 namespace faultline::harness {
 namespace {
@@ -149,7 +149,8 @@ Duration drain_timeout(const Scenario& scenario, const ShareGroup& spec) {
   // tries again after this interval. Our broker has no such timer.
   Duration initialization = has_program_brokers(scenario) ? 30s : 0s;
   const ConfigMap& stated = spec_of(scenario).cluster.config;
-  if (const auto retry = stated.find("group.share.initialize.retry.interval.ms"); retry != stated.end())
+  if (const auto retry = stated.find("group.share.initialize.retry.interval.ms");
+      retry != stated.end())
     initialization = 1ms * integer_value<std::int32_t>(retry->second.text).value_or(0);
   return initialization + times.session + assignment + times.heartbeat + times.request +
          2 * lock_duration_of(scenario, spec) + 10s;

@@ -323,8 +323,10 @@ Duration longest_timeouts(const Scenario& scenario) {
       const ClientTimes times = times_of(scenario, client);
       // A JoinGroup whose coordinator has gone silent waits for the whole rebalance timeout. A
       // pipeline then finds out in turn that its other three connections are silent too.
-      longest = std::max(longest, 4 * times.request + std::max({times.session, times.transaction,
-                                                                times.rebalance}));
+      Duration wait = std::max({times.session, times.transaction, times.rebalance});
+      if constexpr (std::is_same_v<decltype(client), const Producer&>)
+        wait = std::max(times.delivery, client.transactional ? times.transaction : Duration{});
+      longest = std::max(longest, 4 * times.request + wait);
     }
   };
 

@@ -67,6 +67,9 @@ class Recording final : public WorkloadState {
     return plan.cluster;
   }
 
+  /// A drill cannot be repeated, so no commit may hide the loss of the one before.
+  bool checks_each_commit() const override { return true; }
+
   /// In the history the partition is called Plan::short_name().
   checkers::PartitionIndex history_partition(const TopicPartition& partition) override;
   /// Checks only the value, because a cluster may be set up to replace timestamps or add headers.

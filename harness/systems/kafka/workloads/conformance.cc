@@ -90,9 +90,9 @@ ClientResult<> ConformanceTest::expect_error(const ClientResult<>& outcome,
       std::string(what) + ", and got " + (outcome ? "no error" : to_string(outcome.error())));
 }
 
-ClientResult<> ConformanceTest::eventually(
-    std::string_view variant, std::string_view what,
-    const std::function<ClientResult<bool>()>& has_happened, Duration timer) {
+ClientResult<> ConformanceTest::eventually(std::string_view variant, std::string_view what,
+                                           const std::function<ClientResult<bool>()>& has_happened,
+                                           Duration timer) {
   const Duration within =
       state.sees_inside ? promised_within : timer + state.scenario.liveness_bound;
   for (Time give_up = no_deadline; env_.clock.now() < give_up;) {

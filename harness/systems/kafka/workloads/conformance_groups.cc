@@ -9,8 +9,8 @@
 #include "broker/protocol/messages/leave_group.h"
 #include "broker/protocol/messages/offset_commit.h"
 #include "broker/protocol/messages/sync_group.h"
-#include "harness/systems/kafka/workloads/conformance.h"
 #include "harness/systems/kafka/spec/server_settings.h"
+#include "harness/systems/kafka/workloads/conformance.h"
 
 namespace faultline::harness {
 namespace {
@@ -236,12 +236,14 @@ class ConsumerGroupTest : GroupTest {
 
   ClientResult<> stay_silent() {
     return test_.eventually(
-        "session", "a silent member is removed", [this]() -> ClientResult<bool> {
+        "session", "a silent member is removed",
+        [this]() -> ClientResult<bool> {
           const auto described =
               client::GroupAdmin(test_.admin).describe(test_.name, test_.soon().deadline);
           if (!described && described.error().code == ErrorCode::group_id_not_found) return true;
           return TRY(described).members.empty();
-        }, 1ms * server_number(test_.state.scenario, "group.consumer.session.timeout.ms"));
+        },
+        1ms * server_number(test_.state.scenario, "group.consumer.session.timeout.ms"));
   }
 };
 

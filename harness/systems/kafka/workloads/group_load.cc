@@ -40,11 +40,18 @@ class GroupLoad {
     if (!records.empty()) work_on(records);
     const bool is_due = mode_ == CommitMode::after && clock_.now() >= next_commit_;
     if (member_.consumer().owned().empty() || (!is_due && !member_.can_pay())) return;
-    // A simulated Kafka shows what its usual clients see, and those do not read their commits back.
-    const bool checks =
-        checks_.chance(checked_commits) && !(is_like_kafka(state_.scenario) && state_.sees_inside);
+    const bool checks = reads_back();
     if (checks) static_cast<void>(member_.fetch_offsets(member_.consumer().owned()));
     commit();
+  }
+
+  // A fetch before each commit would often be the request that waits for a failing coordinator, in
+  // place of the commit. A commit that was slow has probably met a fault, so it is always checked.
+  // A simulated Kafka shows what its usual clients see, and those do not read their commits back.
+  bool reads_back() {
+    const bool is_drawn = checks_.chance(checked_commits);
+    if (state_.sees_inside) return is_drawn && !is_like_kafka(state_.scenario);
+    return is_drawn || was_slow_ || state_.checks_each_commit();
   }
 
   // If a commit can come before the work is done, the poll is recorded only after the work. So a
@@ -95,10 +102,12 @@ class GroupLoad {
       return;
 
     is_committing_ = true;
+    const Time began = clock_.now();
     const Time gives_up = end_of_retries();
     while (try_commit() && clock_.now() + commit_retry_pause < gives_up) {
       if (!sleep_until(after(clock_.now(), commit_retry_pause))) break;
     }
+    was_slow_ = clock_.now() - began > member_.times().request / 10;
     next_commit_ = after(clock_.now(), member_.times().commit_every);
     is_committing_ = false;
     commit_done_.notify_all();
@@ -113,6 +122,7 @@ class GroupLoad {
   Member member_;
   RandomStream checks_;
   Time next_commit_{};
+  bool was_slow_ = false;  // The last commit.
   bool is_working_ = false;
   bool is_committing_ = false;
   Condition work_done_;

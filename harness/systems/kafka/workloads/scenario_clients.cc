@@ -119,6 +119,22 @@ void ScenarioClients::note_end_of_workload() {
   have_achieved_ = achieved_anything(state_.recorder.history());
 }
 
+bool ScenarioClients::have_worked_since(Time since) const {
+  const checkers::LogHistory& history = state_.recorder.history();
+  bool has_written = std::ranges::none_of(state_.spec.producers,
+                                          [](const Producer& one) { return one.sends == 0; });
+  std::set<std::string_view> committed;
+  for (auto one = history.operations.rbegin();
+       one != history.operations.rend() && one->invoked >= since; ++one) {
+    if (one->told() != checkers::Outcome::ok) continue;
+    has_written = has_written || !history.sent_by(*one).empty();
+    if (one->kind == checkers::OperationKind::commit)
+      committed.insert(history.groups[history.details_of(*one).group]);
+  }
+  return has_written &&
+         committed.size() == state_.spec.groups.size() + state_.spec.pipelines.size();
+}
+
 void ScenarioClients::stop() {
   state_.stopping = true;
   stopped_at_ = state_.now();

@@ -34,6 +34,8 @@ class ScenarioClients {
 
   /// Returns how many sender ids have been allocated (record_number.h).
   std::uint32_t senders() const { return senders_; }
+  /// Returns whether a write and a commit of each group have begun since then, and succeeded.
+  bool have_worked_since(Time since) const;
   const FinalReads& reads() const { return reads_; }
   const EndReader& end_reader() const { return end_reader_; }
   Time stopped_at() const { return stopped_at_; }

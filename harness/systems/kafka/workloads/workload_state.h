@@ -65,6 +65,8 @@ class WorkloadState {
   }
   /// Returns false if the brokers are known not to have the request.
   virtual bool lists(protocol::ApiKey /*request*/) const { return true; }
+  /// Returns whether members fetch the group's offsets before each commit, and not only some.
+  virtual bool checks_each_commit() const { return false; }
   /// Returns the transaction version of one process, or nothing for that of the cluster.
   std::optional<std::int16_t> transaction_version(const Pipeline& pipeline,
                                                   RandomStream random) const;

@@ -1,0 +1,175 @@
+"""Tests late threads and episodes on a small server with a race: it acknowledges a word, and then
+relies on its worker thread having stored that word 5 ms later."""
+
+import pathlib
+import re
+
+import pytest
+
+from applications.programs.test_broker_programs import cluster
+from applications.programs.test_server_programs import WRITER, client, server
+from support.program import faultline
+
+pytestmark = [pytest.mark.ci, pytest.mark.usefixtures("folder")]
+
+LIVENESS = 3
+RACY = """
+import ctypes, os, queue, socket, sys, threading, time
+def start(name, work):
+    def named():
+        if sys.argv[1] == "named": ctypes.CDLL(None).prctl(15, name.encode())
+        while True: work()
+    threading.Thread(target=named, daemon=True).start()
+words, stored = queue.SimpleQueue(), set()
+start("worker-17", lambda: stored.add(words.get()))
+for letter in "abcdefgh": start("timer-" + letter, lambda: time.sleep(0.73))
+listener = socket.create_server(("", 7000))
+print("ready", flush=True)
+while True:
+    with listener.accept()[0] as peer:
+        words.put(word := peer.recv(99))
+        peer.sendall(b"ok\\n")
+        time.sleep(0.005)
+        if word not in stored: print("FATAL the word is missing", flush=True); os._exit(1)
+"""
+
+
+def scenario(head, names="named"):
+    store = server(f"exec python3 -S -c '{RACY}' {names}", 'probes.add.request = "^add"')
+    writer = client(WRITER.replace("sleep 0.5", "sleep 0.2"))
+    text = f'system = "programs"\nchecker = "set"\nchecks.tolerate = ["vacuous"]\n{head}\n'
+    pathlib.Path("s.toml").write_text(text + store + writer)
+    return "s.toml"
+
+
+def late(keys, names="named"):
+    fault = f'fault = [{{ at = "2s", kind = "late_thread", for = "1s", {keys} }}]'
+    return scenario(f'duration = "3100ms"\n{fault}', names)
+
+
+def run(status, *words):
+    return faultline("run", *words, "--no-shrink", "--jobs", 1, status=status)
+
+
+def failures(result):
+    return sum("server-exited" in str(seed["findings"]) for seed in result.json["seeds"])
+
+
+# --- late threads ---
+
+
+@pytest.mark.parametrize("thread", ["worker-", "worker-3"])
+def test_a_late_thread_loses_a_race_and_the_report_names_it(thread):
+    text = run(LIVENESS, late(f'thread = "{thread}"'), "--twice").text
+    assert "server-exited" in text and "store-0 had its threads 'worker-' late by up to" in text
+    assert "not-deterministic" not in text
+
+
+def test_only_the_named_threads_are_late():
+    assert "1 late_thread" in run(0, late('thread = "timer-a"')).text
+
+
+def test_the_fault_is_not_injected_if_there_is_no_such_thread():
+    assert "(late_thread at 2s) was not injected" in run(0, late('thread = "wroker"')).text
+
+
+def test_the_draw_prefers_the_threads_that_follow_the_probe():
+    aimed = failures(run(LIVENESS, late('when = "add", node = "actor"'), "--seeds", 12, "--json"))
+    assert aimed >= 4  # The main thread follows it too. A blind draw has a chance of a tenth.
+
+
+def test_single_threads_are_drawn_if_they_have_no_names():
+    text = run(LIVENESS, late('when = "add", count = 2', "unnamed"), "--seeds", 3).text
+    assert re.search(r"had its threads '#\d+, #\d+' late", text)
+
+
+def test_our_own_servers_have_no_threads():
+    fault = 'fault=[{ at = "1s", kind = "late_thread" }]'
+    assert "needs the help of the system" in run(2, "hunt/leaders", "--set", fault).text
+
+
+# --- episodes ---
+
+EPISODES = """
+duration = "10s"
+episodes = { length = "2s", aims = ["add"] }
+chaos.slow_disk = { for = "100ms", every = "1s" }
+chaos.clock_step.every = "1s"
+"""
+
+
+def test_a_run_goes_on_from_episode_to_episode():
+    (seed,) = run(0, scenario(EPISODES), "--json").json["seeds"]
+    assert seed["episodes"] == 11  # Each ends as soon as its faults have.
+
+
+@pytest.mark.parametrize("share, low, high", [("0%", 0, 0), ("1/5", 1, 5), ("100%", 7, 11)])
+def test_restarts_are_rationed(share, low, high):
+    kills = 'chaos.kill = { restart_after = "1ms", every = "1ms" }'
+    words = scenario(EPISODES + kills), "--set", f'episodes.restarts="{share}"', "--json"
+    (seed,) = run(0, *words).json["seeds"]
+    assert low <= seed["server_starts"] - 1 <= high
+
+
+def test_the_workload_ends_with_the_episode_that_fails():
+    faults = [f'{{ turn = {turn}, at = "0s", kind = "clock_step" }}' for turn in (1, 2, 9)]
+    faults.append('{ turn = 5, at = "0s", kind = "late_thread", thread = "worker-" }')
+    head = f'episodes.length = "1s"\nfault = [{", ".join(faults)}]'
+    (seed,) = run(LIVENESS, scenario(head), "--json").json["seeds"]
+    assert seed["episodes"] == 3
+
+
+def test_a_hunt_prints_a_finding_at_once_and_cuts_it_to_its_episode():
+    profile = scenario(EPISODES + 'chaos.late_thread = { for = "500ms", every = "8s" }')
+    options = "--first", "--jobs=1", "--seed=2", "--budget=30s"
+    hunt = faultline("hunt", "--focus", profile, *options, status=1)
+    episodes = int(re.search(r"(\d+) episodes, server-exited: store-0", hunt.stderr)[1])
+    assert episodes > 2
+    (shrunk,) = pathlib.Path("hunt").glob("*/scenario.toml")
+    assert shrunk.read_text().count("[[fault]]") == 1
+    assert 'thread = "worker-"' in shrunk.read_text()
+    assert (
+        "matches the report"
+        in run(LIVENESS, shrunk.with_name("report.html"), "--allow-commands").text
+    )
+
+
+@pytest.mark.parametrize(
+    "head, message",
+    [
+        (EPISODES.replace('["add"]', '["ad"]'), "did you mean 'add'"),
+        (EPISODES + 'chaos.from = "1s"', "'from', 'until' and 'intensity' have no meaning"),
+        (EPISODES + 'fault = [{ at = "1s", kind = "kill" }]', "add turn = 1"),
+        (EPISODES + 'fault = [{ at = "3s", turn = 1, kind = "kill" }]', "its episode ends before"),
+        ('episodes.aims = ["add"]', "expected a 'length'"),
+    ],
+)
+def test_a_mistake_in_episodes_is_named(head, message):
+    assert message in run(2, scenario(head)).text
+
+
+KAFKA = """
+duration = "3s"
+topic = [{ name = "orders" }]
+producer = [{ name = "writer", every = "100ms" }]
+consumer = [{ name = "reader", every = "100ms" }]
+episodes.length = "1s"
+"""
+
+
+def test_a_profile_aims_at_the_probes_of_its_cluster():
+    pathlib.Path("p.toml").write_text(KAFKA + 'episodes.aims = ["write"]\n[chaos.late_thread]')
+    pathlib.Path("c.toml").write_text(cluster() + 'program.probes.write.request = "^Produce$"')
+    assert "use --cluster" in run(2, "p.toml").text
+    assert re.search(r"injected +\d late_thread", run(0, "p.toml", "--cluster", "c.toml").text)
+
+
+def test_the_history_is_checked_after_each_episode():
+    hold = (
+        'at = "0s", kind = "hold_response", request = "Produce", node = "writer-0", for = "1500ms"'
+    )
+    faults = ", ".join(f"{{ turn = {turn}, {hold} }}" for turn in (1, 2, 3))
+    head = KAFKA.replace("3s", "1m").replace('"1s"', '"2s"') + f"fault = [{faults}]\n"
+    pathlib.Path("p.toml").write_text(head + 'checks.forbid = ["duplicate"]' + cluster())
+    (seed,) = run(1, "p.toml", "--set=producer[0].idempotent=false", "--json").json["seeds"]
+    assert seed["episodes"] == 1
