@@ -17,6 +17,8 @@ usage: ./dev bench NAME [OPTIONS]
                                   applications or blind
   bench programs [--only NAME]    what a simulated minute of other people's servers costs, and
                                   whether their runs are deterministic
+  bench releases [TICKET...]      which published bugs of Apache Kafka a hunt finds in its releases
+                                  (hours); the next call resumes
   bench shrink [NAME...] [--json] shrink a failure of each known bug, beside a scenario that was
                                   written by hand
   bench versus [--alone] [--json] the last part of `bench cluster`: failover and costs, beside
@@ -74,10 +76,11 @@ cmd_bench() {
     PYTHONPATH=$ROOT/tests exec "$PYTHON" -B -m containers.bench \
       --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
   fi
-  if [[ ${1:-} == shrink ]]; then
+  if [[ ${1:-} == shrink || ${1:-} == releases ]]; then
     need python3
+    [[ $1 == shrink ]] || need default-jdk-headless maven
     build_program
-    exec "$PYTHON" -B "$ROOT/tests/bench/shrink" \
+    exec "$PYTHON" -B "$ROOT/tests/bench/$1" \
       --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
   fi
   if [[ ${1:-} == costs || ${1:-} == partitions || ${1:-} == shares ]]; then

@@ -1,6 +1,8 @@
 """Tests other people's servers in the simulator: the findings of examples/servers."""
 
+import json
 import subprocess
+import sys
 
 from applications import servers
 from ecosystem.fixture import Unavailable, expect
@@ -48,12 +50,24 @@ def nats(program, folder):
 def kafka(program, _folder):
     fetch("kafka")
     scenarios = sorted((servers.EXAMPLES / "kafka").rglob("*.toml"))
+    scenarios = [one for one in scenarios if one.parent.name != "profiles"]
     for scenario in scenarios:
         # A power loss sometimes keeps all unsynced data, so one seed may lose nothing.
         seeds = "1..3" if scenario.stem == "all-lose-power" else "1"
         result = servers.run(program, "kafka", scenario, "--seeds", seeds)
         expect(result["as_expected"], f"{scenario.name}: {result['expectation']}")
     return f"{len(scenarios)} scenarios end as they expect"
+
+
+def kafka_releases(program, folder):
+    """Runs one pair of the benchmark of releases."""
+    script = servers.ROOT / "tests/bench/releases"
+    words = ["--program", program, "--state", folder, "--minutes", "5", "--json", "KAFKA-19888"]
+    done = subprocess.run([sys.executable, script, *map(str, words)], stdout=subprocess.PIPE)
+    expect(done.returncode == 0, "the benchmark of releases has failed")
+    (bug,) = json.loads(done.stdout)
+    expect(bug["result"] == "found", f"KAFKA-19888: {bug['result']}")
+    return f"KAFKA-19888 is found in {bug['minutes']:.1f} processor minutes"
 
 
 def database(name, program, _folder):

@@ -20,8 +20,23 @@ settings=/tmp/server.properties
 java="java -XX:-PrintWarnings -Xms256m -Xmx256m -Xmn128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
 java="$java -Xverify:none -XX:-UsePerfData -XX:+DisableAttachMechanism"
 java="$java -XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=0"
-java="$java -cp $KAFKA_LIBS/* -Dorg.slf4j.simpleLogger.defaultLogLevel=${KAFKA_LOG_LEVEL:-warn}"
-if [ -z "$(find "$2" -name meta.properties)" ]; then
+java="$java -Dorg.slf4j.simpleLogger.defaultLogLevel=${KAFKA_LOG_LEVEL:-warn} ${KAFKA_OPTS:-}"
+
+# prepare.sh has formatted a directory, and has archived the classes that a node loads.
+prepared=$KAFKA_LIBS/prepared
+if [ -d "$prepared" ]; then
+  java="$java -XX:SharedArchiveFile=$prepared/classes.jsa -cp $(cat "$prepared/classpath")"
+else
+  java="$java -cp $(find "$KAFKA_LIBS" -name '*.jar' | sort | paste -sd:)"
+fi
+
+if [ -n "$(find "$2" -name meta.properties)" ]; then
+  :
+elif [ -d "$prepared" ] && grep -qx "log.dirs=$2" $settings && grep -q '^process.roles=.*controller' $settings; then
+  cp -r "$prepared/formatted/." "$2"
+  grep '^node.id=' $settings >> "$2/meta.properties"
+  sync
+else
   # shellcheck disable=SC2086
   $java kafka.tools.StorageTool format --cluster-id Zh3kqLxQS0y7vT1nW9pB2w --config $settings
   sync
