@@ -24,6 +24,7 @@ constexpr std::uint64_t futures_per_job = 2;
 constexpr std::size_t mature_corpus_size = 16;
 // A rough estimate of a run's events per simulated second.
 constexpr std::uint64_t events_per_second = 5'000;
+constexpr double events_per_real_second = 100'000;
 
 constexpr std::array mixture{Strategy::swarm,   Strategy::swarm,   Strategy::swarm,
                              Strategy::swarm,   Strategy::novelty, Strategy::novelty,
@@ -54,7 +55,12 @@ struct Profile {
   }
   /// Returns the work in events, because event counts are the same on every machine and seconds are
   /// not. A profile with timing guarantees has few distinct runs, so its work counts several times.
+  /// The start of a program makes few events, so such a profile counts by its time.
   std::uint64_t work() const {
+    if (has_programs && finished > 0) {
+      const double seconds = cost.set_up_seconds + cost.other_seconds;
+      return static_cast<std::uint64_t>(events_per_real_second * seconds) * planned / finished;
+    }
     const std::uint64_t weight = scenario->system->hunting().event_cost(*scenario) *
                                  (scenario->system->hunting().promises_timing(*scenario) ? 4 : 1);
     return weight * planned * (finished == 0 ? guess() : events / finished);

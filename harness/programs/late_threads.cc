@@ -22,6 +22,12 @@ std::string key_of(const ThreadName& thread) {
   return thread.shared.empty() ? std::to_string(thread.number) : thread.shared;
 }
 
+// `stated` is a name, or numbers as a report prints them: "#3, #5".
+bool is_called(const ThreadName& thread, const std::string& stated) {
+  if (!thread.shared.empty()) return thread.shared == sim::process::shared_thread_name(stated);
+  return std::ranges::count(names_in_list(stated), fmt::format("#{}", thread.number)) > 0;
+}
+
 }  // namespace
 
 LateThreads::LateThreads(Run& run, const ProgramNode& node) : run_(run), node_(node) {
@@ -74,7 +80,7 @@ std::string LateThreads::begin(const FaultSpec& fault) {
   std::map<std::uint64_t, const ThreadName*, std::greater<>> by_lot;
   const std::uint64_t salt = source.stream("thread").next();
   for (const ThreadName& thread : threads) {
-    if (is_stated && thread.shared != sim::process::shared_thread_name(fault.thread)) continue;
+    if (is_stated && !is_called(thread, fault.thread)) continue;
     const std::string key = key_of(thread);
     std::uint64_t lot = 0;
     for (std::uint64_t left = weight_of(key, fault.when); left > 0; --left)
@@ -85,8 +91,8 @@ std::string LateThreads::begin(const FaultSpec& fault) {
 
   lateness.shared_name = by_lot.begin()->second->shared;
   for (const auto& [lot, thread] : by_lot) {
-    const bool has_room =
-        lateness.shared_name.empty() && std::ssize(lateness.numbers) < fault.count->low;
+    const bool has_room = lateness.shared_name.empty() &&
+                          (is_stated || std::ssize(lateness.numbers) < fault.count->low);
     if (has_room && thread->shared.empty()) lateness.numbers.insert(thread->number);
   }
   node_.machine()->set_lateness(fault.id, lateness);

@@ -344,6 +344,7 @@ void Run::run_episodes() {
     goes_on = passes_check();
   }
   workload_length_ = world.now() - began_;
+  has_failed_check_ = !goes_on;
   result.metrics.push_back({"episodes", "episodes", result.episodes});
 }
 
@@ -440,6 +441,14 @@ RunResult Run::conclude() {
     report({.anomaly = std::string(checkers::anomaly::vacuous),
             .sentence = "the system did not become ready"});
   report_history();
+  const auto is_silent = [](const auto& rule) { return rule.second.findings.empty(); };
+  if (has_failed_check_ && std::ranges::all_of(broken_, is_silent)) {
+    const std::string why = "a check had failed, or the clients had not got going in time";
+    if (result.episodes == 0)
+      report({.anomaly = std::string(checkers::anomaly::vacuous),
+              .sentence = "no episode began, because " + why});
+    result.omissions.push_back({"the episodes ended early", why, true});
+  }
 
   for (auto& [rank, rule] : broken_) {
     std::ranges::move(rule.counts, std::back_inserter(result.counts));

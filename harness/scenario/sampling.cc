@@ -144,7 +144,7 @@ class FaultSampler {
       fault.delay.reset();
       fault.at = {Duration{}, scenario_.episodes.length / 8};
     }
-    fix_fault(fault, /*is_picked_late=*/false);
+    fix_fault(fault, /*is_picked_late=*/fault.node == actor);
     const Duration left = scenario_.episodes.length - fault.at.low;
     if (fault.lasts && fault.lasts->low > left) fault.lasts = {left, left};
     scenario_.faults.push_back(std::move(fault));

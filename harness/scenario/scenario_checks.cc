@@ -82,7 +82,7 @@ class ScenarioChecker {
         const Alias<FaultKind>* alias = family.kind ? nullptr : find_alias<FaultKind>(name);
         if (alias != nullptr && !alias->note.empty())
           problems_.note(path, std::string(alias->note));
-        check_fault(path, family, *kind);
+        check_fault(path, family, *kind, /*is_family=*/true);
       } else {
         std::vector<std::string_view> known{"from", "until", "intensity"};
         for (const FaultInfo& info : fault_infos()) known.push_back(info.name);
@@ -106,6 +106,11 @@ class ScenarioChecker {
       if (std::ranges::count(known, episodes.aims[i]) == 0)
         problems_.add(item_path("episodes.aims", i),
                       unknown_word("probe", episodes.aims[i], known));
+    }
+    for (std::size_t i = 0; i < scenario_.properties.size(); ++i) {
+      if (scenario_.properties[i].measure != Measure::none)
+        problems_.add(item_path("property", i),
+                      "a bound needs a workload of a fixed length, and [episodes] has none");
     }
     const Chaos& chaos = scenario_.chaos;
     if (chaos != Chaos{.families = chaos.families})
@@ -132,9 +137,10 @@ class ScenarioChecker {
                     "no fault can begin: the latest start time is " + format_duration(until));
   }
 
-  void check_fault(const std::string& path, const FaultParameters& fault, FaultKind kind) {
+  void check_fault(const std::string& path, const FaultParameters& fault, FaultKind kind,
+                   bool is_family = false) {
     const std::size_t before = problems_.count();
-    check_parameters(path, fault, kind);
+    check_parameters(path, fault, kind, is_family);
     check_probe(path, fault);
     if (holds_message(kind)) check_hold(path, fault);
 
@@ -152,7 +158,8 @@ class ScenarioChecker {
       problems_.add(path + "." + std::string(miss->parameter), miss->reason);
   }
 
-  void check_parameters(const std::string& path, const FaultParameters& fault, FaultKind kind) {
+  void check_parameters(const std::string& path, const FaultParameters& fault, FaultKind kind,
+                        bool is_family) {
     const FaultInfo& info = info_of(kind);
     std::string taken;
     std::vector<std::string_view> refused;
@@ -166,8 +173,10 @@ class ScenarioChecker {
     check("groups", !fault.groups.empty(), kind == FaultKind::partition);
     if (!fault.groups.empty() && !(fault.node.empty() && fault.peer.empty()))
       problems_.add(path + ".groups", "a partition has either 'groups', or 'node' and 'peer'");
+    const bool may_be_aimed = std::ranges::any_of(
+        scenario_.episodes.aims, [](const std::string& aim) { return aim != any_moment; });
     check("delay", fault.delay.has_value(),
-          waits_for_target(topology_, fault) || !scenario_.episodes.aims.empty());
+          waits_for_target(topology_, fault) || (is_family && may_be_aimed));
     check("for", fault.lasts.has_value(), info.lasts.has_value());
     check("restart_after", fault.restart_after.has_value(), info.restart_after.has_value());
     check("latency", fault.latency.has_value(), info.latency || kind == FaultKind::error_response);

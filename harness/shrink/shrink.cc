@@ -155,9 +155,8 @@ std::pair<Scenario, std::uint64_t> cut_to_episodes(const Scenario& sampled, std:
   for (std::size_t i = 0; i < sampled.faults.size(); ++i) {
     if (turns.empty() || sampled.faults[i].turn > turns.back() + 1) continue;
     fired.faults.push_back(sampled.faults[i]);
-    if (i < failures.threads.size() && !failures.threads[i].starts_with('#'))
-      fired.faults.back().thread =
-          failures.threads[i].empty() ? sampled.faults[i].thread : failures.threads[i];
+    if (i < failures.threads.size() && !failures.threads[i].empty())
+      fired.faults.back().thread = failures.threads[i];
   }
 
   std::deque<Scenario> cuts;

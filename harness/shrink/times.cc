@@ -22,6 +22,7 @@ void change_times(harness::Scenario& scenario, Change change) {
   Duration before{};  // The old time of the previous fault.
   Duration now{};     // The new time of the previous fault.
   for (harness::FaultSpec& fault : scenario.faults) {
+    if (has_episodes(scenario)) before = now = {};  // Each episode has a time of its own.
     const Duration pause = fault.at.low - before;
     before = fault.at.low;
     now += change(pause);
@@ -100,7 +101,7 @@ harness::Scenario without_stretch(harness::Scenario scenario, std::size_t first,
   ENSURE(first + count < scenario.faults.size());
   const auto begin = scenario.faults.begin() + static_cast<std::ptrdiff_t>(first);
   const auto end = begin + static_cast<std::ptrdiff_t>(count);
-  const Duration saved = end->at.low - begin->at.low;
+  const Duration saved = has_episodes(scenario) ? Duration{} : end->at.low - begin->at.low;
   for (auto later = end; later != scenario.faults.end(); ++later)
     later->at.low = later->at.high -= saved;
   scenario.faults.erase(begin, end);

@@ -148,18 +148,23 @@ Thread* Scheduler::choose_thread() {
   }
   if (thread == nullptr) return nullptr;
 
-  if (thread->number == 0) thread->number = ++threads_numbered_;
+  if (thread->number == 0) {
+    thread->number = ++threads_numbered_;
+    if (!thread->is_leader()) thread->inherited_name = thread->tracee.name();
+  }
   thread->last_turn = env_.clock.now();
   thread->late_until = {};
   return thread;
 }
 
-// A thread gets the name of its creator, and may take its own at any time.
+// A thread begins with the name of its creator, and may take its own at any time.
 std::string Scheduler::shared_name_of(Thread& thread) const {
   if (thread.shared_name) return *thread.shared_name;
+  if (thread.is_leader()) return "";
   const std::string name = thread.tracee.name();
-  if (thread.is_leader() || name == Tracee(thread.process->id).name()) return "";
-  return thread.shared_name.emplace(shared_thread_name(name));
+  if (name == Tracee(thread.process->id).name()) return "";
+  if (name != thread.inherited_name) thread.shared_name = shared_thread_name(name);
+  return shared_thread_name(name);
 }
 
 std::vector<ThreadName> Scheduler::threads_at_work(Duration within) {

@@ -126,6 +126,7 @@ struct Thread {
   // These members serve late threads (lateness.h).
   std::uint64_t number = 0;                // It is 0 until the thread's first turn.
   std::optional<std::string> shared_name;  // It is set once the thread has a name of its own.
+  std::string inherited_name;
   Time last_turn{};
   bool was_woken = false;  // No delay has been drawn for that yet.
   Time late_until{};

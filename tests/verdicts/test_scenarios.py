@@ -310,6 +310,7 @@ def test_a_producer_with_a_rate_keeps_it_while_one_partition_has_no_leader(run):
     text += 'fault = [{ at = "0s", kind = "pause", node = "leader of t-0", for = "2s" }]'
     acknowledged = int(re.search(r"acknowledged +(\d+) records", run(text).stdout)[1])
     assert 400 < acknowledged < 450
+    assert " 43 records" in run(text, "--set=producer[0].sends=40").stdout
     assert "the partitions take turns" in run(text, "--set=producer[0].keys=2", status=2).stderr
 
 

@@ -80,7 +80,8 @@ def test_the_draw_prefers_the_threads_that_follow_the_probe():
 
 def test_single_threads_are_drawn_if_they_have_no_names():
     text = run(LIVENESS, late('when = "add", count = 2', "unnamed"), "--seeds", 3).text
-    assert re.search(r"had its threads '#\d+, #\d+' late", text)
+    worker = re.search(r"had its threads '#1, (#\d+)' late", text)[1]
+    assert f"'{worker}'" in run(LIVENESS, late(f'thread = "{worker}"', "unnamed")).text
 
 
 def test_our_own_servers_have_no_threads():
@@ -142,6 +143,7 @@ def test_a_hunt_prints_a_finding_at_once_and_cuts_it_to_its_episode():
         (EPISODES + 'fault = [{ at = "1s", kind = "kill" }]', "add turn = 1"),
         (EPISODES + 'fault = [{ at = "3s", turn = 1, kind = "kill" }]', "its episode ends before"),
         ('episodes.aims = ["add"]', "expected a 'length'"),
+        (EPISODES + 'fault = [{ at = "0s", turn = 1, kind = "kill", delay = "5ms" }]', "not take"),
     ],
 )
 def test_a_mistake_in_episodes_is_named(head, message):
@@ -162,6 +164,34 @@ def test_a_profile_aims_at_the_probes_of_its_cluster():
     pathlib.Path("c.toml").write_text(cluster() + 'program.probes.write.request = "^Produce$"')
     assert "use --cluster" in run(2, "p.toml").text
     assert re.search(r"injected +\d late_thread", run(0, "p.toml", "--cluster", "c.toml").text)
+
+
+@pytest.mark.parametrize(
+    "setting, message",
+    [
+        ('producer[0].from="2s"', "the workload may end before this time"),
+        ('action=[{ at = "2s", kind = "delete_records", partition = "orders-0" }]', "may end"),
+        ('property=[{ name = "p", measure = "throughput", at_least = 1 }]', "a fixed length"),
+    ],
+)
+def test_nothing_depends_on_the_length_of_the_workload(setting, message):
+    pathlib.Path("p.toml").write_text(KAFKA + "chaos.pause = {}" + cluster())
+    assert message in run(2, "p.toml", "--set", setting).text
+
+
+def test_a_run_whose_episodes_never_begin_has_tested_nothing():
+    text = KAFKA.replace('"orders" }', '"orders" }, { name = "idle" }, { name = "copy" }')
+    text += 'pipeline = [{ name = "p", topics = ["idle"], to = "copy" }]\nchaos.pause = {}'
+    pathlib.Path("p.toml").write_text(text + cluster())
+    settings = '--set=producer[0].topics=["orders"]', "--set=liveness.bound=3s"
+    assert "no episode began" in run(1, "p.toml", *settings).text
+
+
+def test_an_aimed_fault_has_another_node_as_its_peer():
+    cut = 'episodes.aims = ["write"]\nchaos.reset = { peer = "one broker" }'
+    probe = 'program.probes.write.request = "^Produce$"'
+    pathlib.Path("p.toml").write_text(KAFKA + cut + cluster(3) + probe)
+    assert re.search(r"injected +7 reset", run(0, "p.toml").text)
 
 
 def test_the_history_is_checked_after_each_episode():

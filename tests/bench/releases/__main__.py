@@ -115,7 +115,8 @@ class Bench:
             done = subprocess.run([*command, "--no-shrink"], **run)
             if done.returncode not in (0, 1, 3) or b"tested nothing" in done.stdout:
                 sys.exit(f"{bug['fixed']} has not run:\n{(done.stdout + done.stderr).decode()}")
-            if done.returncode != 0:
+            # A line that a valid run prints too is no evidence, so one of those is kept as well.
+            if done.returncode != 0 or (one == seed and "evidence" in bug):
                 subprocess.run([*command, "--no-shrink", "--out", folder / str(one)], **run)
         return any(shows(bug, page.parent) for page in folder.glob("*/*/report.html"))
 

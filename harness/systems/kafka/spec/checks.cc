@@ -42,6 +42,7 @@ class SpecChecker {
     check_settings(system_, scenario_, shape_is_known_ && problems_.count() == 0, problems_);
     if (nodes_are_known) check_actions(scenario_, problems_);
     check_producers();
+    if (has_episodes(scenario_)) check_timeline_of_episodes();
     check_clients("producer", spec_.producers);
     check_clients("consumer", spec_.consumers);
     check_clients("group", spec_.groups);
@@ -112,6 +113,18 @@ class SpecChecker {
     check("pipeline", spec_.pipelines);
     check("share_group", spec_.share_groups);
     check("program", spec_.programs);
+  }
+
+  void check_timeline_of_episodes() {
+    const auto refuse = [this](bool is_stated, const std::string& path) {
+      if (is_stated) problems_.add(path, "with [episodes], the workload may end before this time");
+    };
+    for (std::size_t i = 0; i < spec_.actions.size(); ++i)
+      refuse(true, item_path("action", i) + ".at");
+    for (std::size_t i = 0; i < spec_.producers.size(); ++i)
+      refuse(spec_.producers[i].from > 0s, item_path("producer", i) + ".from");
+    for (std::size_t i = 0; i < spec_.topics.size(); ++i)
+      refuse(spec_.topics[i].grows_at.has_value(), item_path("topic", i) + ".grows_at");
   }
 
   void check_producers() {

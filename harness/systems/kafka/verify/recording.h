@@ -69,6 +69,7 @@ class Recording final : public WorkloadState {
 
   /// A drill cannot be repeated, so no commit may hide the loss of the one before.
   bool checks_each_commit() const override { return true; }
+  bool skips_unreadable_records() const override { return false; }
 
   /// In the history the partition is called Plan::short_name().
   checkers::PartitionIndex history_partition(const TopicPartition& partition) override;

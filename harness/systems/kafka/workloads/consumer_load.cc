@@ -153,7 +153,7 @@ class ConsumerLoad {
     resumes_at_.erase(failed.partition);
     if (failed.error.code == protocol::ErrorCode::offset_out_of_range || failed.position < 0) {
       seek(failed.partition, client::Position::earliest(), checkers::no_offset);
-    } else {
+    } else if (state_.skips_unreadable_records()) {
       seek(failed.partition, client::Position::offset(failed.position + 1), failed.position + 1);
     }
   }

@@ -122,11 +122,13 @@ client::ClientResult<std::int64_t> FinalReader::held_back_at(const TopicPartitio
 
 bool FinalReader::read(const TopicPartition& partition) {
   const checkers::PartitionIndex id = state_.history_partition(partition);
-  const OperationId operation = state_.invoke_final_read(process_, partition);
+  const OperationId operation = state_.invoke_final_read(reading_process_, partition);
   if (has_transactions(state_.scenario, partition.topic))
     state_.recorder.set_read_committed(operation);
   const auto give_up = [&](const client::ClientError& error) {
     state_.fail_poll(operation, to_string(error));
+    // The checkers assume that a process whose poll has failed may have seen any record.
+    reading_process_ = state_.new_process(state_.recorder.history().names.processes.at(process_));
     return failed(error);
   };
 

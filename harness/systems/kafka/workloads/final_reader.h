@@ -59,6 +59,7 @@ class FinalReader {
   // These members change, and exist only in memory.
   client::Consumer consumer_;
   client::Producer producer_;
+  std::int32_t reading_process_ = process_;
   std::uint32_t sent_ = 0;
   // The offset of the record that this client wrote to each partition.
   std::map<TopicPartition, std::int64_t> written_;

@@ -40,9 +40,8 @@ class GroupLoad {
     if (!records.empty()) work_on(records);
     const bool is_due = mode_ == CommitMode::after && clock_.now() >= next_commit_;
     if (member_.consumer().owned().empty() || (!is_due && !member_.can_pay())) return;
-    const bool checks = reads_back();
-    if (checks) static_cast<void>(member_.fetch_offsets(member_.consumer().owned()));
-    commit();
+    const bool has_failed = reads_back() && !member_.fetch_offsets(member_.consumer().owned());
+    if (!has_failed || !state_.checks_each_commit()) commit();
   }
 
   // A fetch before each commit would often be the request that waits for a failing coordinator, in

@@ -283,8 +283,12 @@ void Member::recover(const client::PartitionError& failed) {
   std::int64_t next = failed.position + 1;
   if (failed.error.code != ErrorCode::corrupt_message) {
     const auto starts = consumer_->reader().beginning_offsets({failed.partition}, deadline());
-    if (!starts || starts->at(failed.partition) <= failed.position) return;
-    next = starts->at(failed.partition);
+    if (!starts) return;
+    // A seek to the same position makes the consumer accept a log that has lost records.
+    const bool may_be_truncated =
+        !state_.sees_inside && failed.error.code == ErrorCode::offset_out_of_range;
+    if (starts->at(failed.partition) <= failed.position && !may_be_truncated) return;
+    next = std::max(starts->at(failed.partition), failed.position);
   }
   state_.record_positioning(OperationKind::seek, process_,
                             state_.positions_in(failed.partition, next));

@@ -101,9 +101,10 @@ class ProducerLoad {
     const Duration interval = Duration(1s) / spec_.rate;
     under_way_.resize(partitions_.size());
     Time due = env_.clock.now();
-    for (std::uint64_t turn = 0; may_send(turn); ++turn) {
+    for (std::uint64_t turn = 0, sends = 0; may_send(sends); ++turn) {
       std::deque<Sent>& queue = under_way_[turn_ = turn % partitions_.size()];
       if (std::ssize(queue) < spec_.in_flight) {
+        ++sends;
         queue.push_back(send_batch());
         if (queue.size() == 1) {
           sends_.spawn("load.send", [this, &queue] {

@@ -67,6 +67,8 @@ class WorkloadState {
   virtual bool lists(protocol::ApiKey /*request*/) const { return true; }
   /// Returns whether members fetch the group's offsets before each commit, and not only some.
   virtual bool checks_each_commit() const { return false; }
+  /// Returns whether a consumer steps over a record that it cannot read. Otherwise it asks again.
+  virtual bool skips_unreadable_records() const { return true; }
   /// Returns the transaction version of one process, or nothing for that of the cluster.
   std::optional<std::int16_t> transaction_version(const Pipeline& pipeline,
                                                   RandomStream random) const;

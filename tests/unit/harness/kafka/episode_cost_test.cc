@@ -1,7 +1,9 @@
-// Tests how a hunt fits a profile to what its runs have cost.
+// Tests how a hunt fits a profile to what its runs have cost, and how episodes shrink.
 #include "catch2.h"
 #include "harness/hunt/episodes.h"
+#include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/shrink/search.h"
 #include "harness/systems/broker/system.h"
 
 using namespace faultline;
@@ -52,4 +54,18 @@ TEST_CASE("episodes: the dearer a start is, the fewer of them restart a server")
   CHECK(one_in(0.5) == 2);
   CHECK(one_in(3) == 6);
   CHECK(one_in(100) == 10);
+}
+
+TEST_CASE("episodes: the shrinker gives no fault a time before its episode") {
+  Scenario scenario = profile_of_program();
+  scenario.chaos = {};
+  scenario.episodes.length = 1s;
+  for (const Duration at : {Duration(500ms), Duration{}}) {
+    FaultSpec& fault = scenario.faults.emplace_back();
+    fault.turn = std::ssize(scenario.faults);
+    fault.at = {at, at};
+  }
+  for (const Scenario& smaller : one_step_smaller(sample(scenario, 1).scenario)) {
+    for (const FaultSpec& fault : smaller.faults) CHECK(fault.at.low >= 0s);
+  }
 }

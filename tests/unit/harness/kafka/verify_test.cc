@@ -6,6 +6,7 @@
 #include "cluster_world.h"
 #include "harness/systems/kafka/verify/outages.h"
 #include "harness/systems/kafka/verify/verification.h"
+#include "harness/systems/kafka/workloads/final_reader.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -122,5 +123,30 @@ TEST_CASE("verify: an existing topic of the same name is neither used nor remove
     REQUIRE(verification.connect().has_value());
     CHECK_FALSE(verification.create_topics().has_value());
     CHECK(verification.made().empty());
+  });
+}
+
+TEST_CASE("verify: a final read that has failed does not excuse what the next one lacks") {
+  ClusterWorld cluster(brokers);
+  cluster.as_client([](Env& env) {
+    verify::Verification verification(env, plan_to_verify());
+    REQUIRE(verification.connect().has_value());
+    REQUIRE(verification.create_topics().has_value());
+
+    struct FailsOnce : FinalReader {
+      using FinalReader::FinalReader;
+      client::ClientResult<> on_end_reached(const TopicPartition&) override {
+        return std::exchange(has_failed, true) ? client::ClientResult<>() : Error(Errc::closed);
+      }
+      bool has_failed = false;
+    };
+    std::string error;
+    FailsOnce reader(env, verification.recording(), "final-reader", 1, error);
+    const auto& operations = verification.recording().recorder.history().operations;
+    REQUIRE(reader.write({"v", 0}));
+    REQUIRE_FALSE(reader.read({"v", 0}));
+    const std::int32_t failed = operations.back().process;
+    REQUIRE(reader.read({"v", 0}));
+    CHECK(operations.back().process != failed);
   });
 }
