@@ -10,7 +10,8 @@ esac
 settings=/tmp/server.properties
 {
   echo "listeners=$listeners"
-  echo "advertised.listeners=$(echo "$listeners" | sed "s|//|//$(uname -n)|g")"
+  # Before 3.9, Kafka refuses to advertise a controller's listener.
+  [ "$listeners" = CONTROLLER://:9093 ] || echo "advertised.listeners=PLAINTEXT://$(uname -n):9092"
   echo controller.listener.names=CONTROLLER
   echo listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT
   sed '/^broker.rack=$/d' "$1"
