@@ -41,6 +41,7 @@ std::string fault_line(const harness::FaultSpec& fault) {
   add("restart after", fault.restart_after);
   add("latency", fault.latency);
   add("by", fault.by);
+  if (fault.turn > 0) line += fmt::format(", turn {}", fault.turn);
   return line + "\n";
 }
 

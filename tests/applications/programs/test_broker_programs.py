@@ -150,6 +150,14 @@ def test_a_refusal_names_the_capability_that_the_cluster_lacks(setting, capabili
     assert capability in text_of(2, CLIENTS + cluster(3), "--set", setting)
 
 
+@pytest.mark.parametrize("like, is_exempt", [("", False), ('like = "kafka-4"', True)])
+def test_kafka_may_forget_a_deletion_of_records_at_a_kill(like, is_exempt):
+    action = 'action = [{ at = "500ms", do = "delete_records", partition = "orders-0" }]\n'
+    run(0, saved(like + CLIENTS + action + KILL + cluster()), "--seeds=2", "--out=out")
+    text = pathlib.Path("out/index.html").read_text()
+    assert ("deleted records after a crash of Kafka" in text) == is_exempt
+
+
 # --- --cluster ---
 
 # Each has the anomalies that its clients must see, and settings that shorten it.

@@ -170,7 +170,7 @@ def test_a_profile_aims_at_the_probes_of_its_cluster():
     "setting, message",
     [
         ('producer[0].from="2s"', "the workload may end before this time"),
-        ('action=[{ at = "2s", kind = "delete_records", partition = "orders-0" }]', "may end"),
+        ('action=[{ at = "2s", do = "delete_records", partition = "orders-0" }]', "may end"),
         ('property=[{ name = "p", measure = "throughput", at_least = 1 }]', "a fixed length"),
     ],
 )

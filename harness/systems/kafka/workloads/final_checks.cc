@@ -8,6 +8,7 @@
 #include "broker/protocol/messages/fetch.h"
 #include "broker/protocol/messages/offset_for_leader_epoch.h"
 #include "harness/run/run.h"
+#include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
 
@@ -26,6 +27,14 @@ constexpr std::size_t decompressed_bytes_max = 64 << 20;
 bool is_same(const ConsumerRecord& one, const ConsumerRecord& other) {
   return one.timestamp_ms == other.timestamp_ms && one.leader_epoch == other.leader_epoch &&
          client::text_of(one.value) == client::text_of(other.value);
+}
+
+// Kafka writes the start of a log to disk every log.flush.start.offset.checkpoint.interval.ms,
+// which is a minute, and when it shuts down.
+bool may_forget_log_start(const RunState& state) {
+  const auto& faults = state.world.faults();
+  return !state.sees_inside && is_like_kafka(state.scenario) &&
+         faults.count_of(sim::FaultKind::kill) + faults.count_of(sim::FaultKind::crash) > 0;
 }
 
 }  // namespace
@@ -48,8 +57,13 @@ ClientResult<> FinalChecks::ask(const TopicPartition& partition, const Records& 
   if (records.empty()) return {};
 
   const auto gone = state_.gone_below.find(partition);
-  if (gone != state_.gone_below.end()) state_.run.count(rule_sets::deleted_starts);
-  if (gone != state_.gone_below.end() && records.front().offset < gone->second) {
+  const bool must_be_gone =
+      gone != state_.gone_below.end() &&
+      !state_.run.skips(
+          may_forget_log_start(state_),
+          "deleted records after a crash of Kafka, which saves a log's start only now and then");
+  if (must_be_gone) state_.run.count(rule_sets::deleted_starts);
+  if (must_be_gone && records.front().offset < gone->second) {
     add(checkers::anomaly::deleted_record_returned, partition,
         say("offset {} was read at the end, and everything below {} had been deleted",
             Offset{records.front().offset}, Offset{gone->second}));
