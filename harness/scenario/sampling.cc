@@ -142,7 +142,7 @@ class FaultSampler {
         fault.node = actor;
     } else if (!waits_for_target(topology_, fault)) {
       fault.delay.reset();
-      fault.at = {Duration{}, scenario_.episodes.length / 8};
+      fault.at = {Duration{}, std::min<Duration>(scenario_.episodes.length / 8, 1s)};
     }
     fix_fault(fault, /*is_picked_late=*/fault.node == actor);
     const Duration left = scenario_.episodes.length - fault.at.low;

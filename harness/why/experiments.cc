@@ -104,6 +104,8 @@ CurvePlan curve_plan(const harness::Scenario& sampled, const std::vector<reports
   for (const reports::Cause& cause : chain) {
     if (cause.kind == reports::Cause::Kind::fault) plan.injection_times.push_back(cause.at);
   }
+  // The time of a fault in an episode counts from a moment that only the run knows.
+  if (has_episodes(sampled)) plan.faults_until = plan.end;
   const Topology topology = topology_of(sampled);
   for (const harness::FaultSpec& fault : sampled.faults) {
     plan.faults_until = std::max(

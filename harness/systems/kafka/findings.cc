@@ -211,10 +211,11 @@ void count_share_records(RunResult& result) {
 
 }  // namespace
 
+// A run must stay the same under forbid_loss(), so no loss that it could forbid ends the workload.
+// The final reads show those anyway.
 bool suspects_failure(RunState& state) {
   if (!state.unexpected_errors.empty() && !tolerates(state.scenario, anomaly::server_error))
     return true;
-  if (!state.spec.checks.log) return false;
   const std::vector<Exemption> exemptions = state.run.result.exemptions;
   const checkers::LogPromises promises = promises_of(state);
   state.run.result.exemptions = exemptions;  // The last check adds them, once.
@@ -223,7 +224,8 @@ bool suspects_failure(RunState& state) {
   add_ages_and_sizes(state, promises, history);
   return std::ranges::any_of(
       checkers::check_run_log(history, promises).findings, [](const Finding& one) {
-        return one.failure && checkers::rule_of(one.anomaly).severity == checkers::Severity::safety;
+        return one.failure && !checkers::is_loss(one.anomaly) &&
+               checkers::rule_of(one.anomaly).severity == checkers::Severity::safety;
       });
 }
 

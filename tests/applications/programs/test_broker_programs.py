@@ -158,6 +158,11 @@ def test_kafka_may_forget_a_deletion_of_records_at_a_kill(like, is_exempt):
     assert ("deleted records after a crash of Kafka" in text) == is_exempt
 
 
+def test_the_wipe_of_a_sole_broker_is_a_loss_and_no_outage():
+    text = text_of(1, CLIENTS + KILL.replace('"kill"', '"wipe"') + cluster())
+    assert "acknowledged records are lost" in text and "no-progress" not in text
+
+
 # --- --cluster ---
 
 # Each has the anomalies that its clients must see, and settings that shorten it.

@@ -203,3 +203,22 @@ def test_the_history_is_checked_after_each_episode():
     pathlib.Path("p.toml").write_text(head + 'checks.forbid = ["duplicate"]' + cluster())
     (seed,) = run(1, "p.toml", "--set=producer[0].idempotent=false", "--json").json["seeds"]
     assert seed["episodes"] == 1
+
+
+GROUP = 'group = [{ name = "g" }]'
+
+
+def test_the_run_that_explains_a_tolerated_loss_is_the_same_run():
+    cut = 'chaos.partition = { node = "leader of orders-0", peer = "servers", for = "2500ms" }'
+    text = KAFKA.replace('"1s"', '"3s"').replace('duration = "3s"', 'duration = "9s"')
+    pathlib.Path("p.toml").write_text(f"{text}{GROUP}\n{cut}{cluster(3)}")
+    result = run(0, "p.toml", '--set=producer[0].acks="1"', "--out=out").text
+    assert "valid, with loss" in result and "diverged" not in result
+
+
+def test_a_branch_before_a_fault_still_gets_that_fault():
+    faults = 'fault = [{ turn = 1, at = "0s", kind = "slow_disk", for = "900ms" },'
+    faults += ' { turn = 2, at = "0s", kind = "late_thread", thread = "worker-", latency = "1s" }]'
+    words = scenario(f'episodes.length = "1s"\n{faults}'), "--no-shrink", "--branches=1", "--json"
+    curve = faultline("why", *words, "--jobs=1").json["explanation"]["curve"]
+    assert len(curve) > 3 and all(point["as_planned"]["failed"] == 1 for point in curve)

@@ -25,7 +25,9 @@ public class Copier {
           new NewTopic(OUTPUT.topic(), Map.of(0, List.of(2, 3))))).all().get();
     }
 
-    var producer = new KafkaProducer<>(with(common, Map.of("transactional.id", "copier")),
+    // With the default of 30 s, the consumer's session may end before the producer has moved on.
+    var producer = new KafkaProducer<>(
+        with(common, Map.of("transactional.id", "copier", "request.timeout.ms", 5000)),
         new StringSerializer(), new StringSerializer());
     producer.initTransactions();
     producer.beginTransaction();

@@ -22,6 +22,8 @@ client::ConsumerConfig final_consumer_config(const WorkloadState& state) {
   client::ConsumerConfig config;
   config.cluster = state.cluster_config("final-reader", state.own_timeout());
   config.offset_reset = client::OffsetReset::none;
+  // The read of each partition waits for the last fetch of the one before. That costs real time.
+  if (!state.sees_inside) config.fetch_wait_max = 10ms;
   if (!transactional_ids(state.scenario).empty())
     config.isolation = client::Isolation::read_committed;
   return config;

@@ -150,3 +150,19 @@ TEST_CASE("verify: a final read that has failed does not excuse what the next on
     CHECK(operations.back().process != failed);
   });
 }
+
+TEST_CASE("verify: the final read does not wait between partitions") {
+  ClusterWorld cluster(brokers);
+  cluster.as_client([](Env& env) {
+    verify::Plan plan = plan_to_verify();
+    plan.partitions = 30;
+    verify::Verification verification(env, plan);
+    REQUIRE(verification.connect().has_value());
+    REQUIRE(verification.create_topics().has_value());
+    REQUIRE(verification.start().has_value());
+    verification.stop();
+    const Time began = env.clock.now();
+    CHECK(verification.read_to_end().unread.empty());
+    CHECK(env.clock.now() - began < 2s);
+  });
+}
