@@ -304,8 +304,8 @@ class Containerfile(unittest.TestCase):
 
     @contextlib.contextmanager
     def running(self, root, image, volume):
-        """Only the volume is writable. The program is process 1, and SIGTERM ends it, as in a
-        container engine."""
+        """Only the volume is writable. SIGTERM to process 1 ends the broker, as in a container
+        engine."""
         user, group = image.user.split(":")
         with root.started(
             "--read-only",
@@ -318,7 +318,7 @@ class Containerfile(unittest.TestCase):
             "--clear-groups",
             *image.cmd,
         ) as container:
-            pid = container.first_process("faultline")
+            pid = container.first_process("tini")
             wait_for(
                 "the broker",
                 lambda: (

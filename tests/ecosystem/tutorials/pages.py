@@ -24,7 +24,10 @@ COMPILES = "it compiles"
 INSTALLED = "`./dev ecosystem` installs these packages"
 
 # tests/cli/test_readme.py follows this page with each change.
-README = Page("README.md", skipped={"./dev test": COMPILES})
+README = Page(
+    "README.md",
+    skipped={"./dev test": COMPILES, "kafka/hunt": "`servers-kafka-releases` runs that script"},
+)
 
 PAGES = {
     "quick-start": Page("docs/applications/quick-start.md", skipped={"sudo apt": INSTALLED}),
