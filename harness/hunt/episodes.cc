@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "harness/scenario/scenario_file.h"
 #include "harness/system.h"
 
 namespace faultline::harness {
@@ -54,8 +55,8 @@ Scenario fitted_to_cost(const Scenario& profile, const RunCost& cost, std::uint6
     const bool has_earned = cost.episodes > 0 || has_expensive_start(cost, runs);
     if (!topology.has_server_programs || !is_free(profile) || !has_earned) return fitted;
     fitted.episodes.length = std::min(profile.duration / 2, episode_length_max);
-    fitted.episodes.aims = topology.probes;
-    fitted.episodes.aims.emplace_back(any_moment);
+    fitted.episodes.when = topology.probes;
+    fitted.episodes.when.emplace_back(any_moment);
     fitted.duration = profile.duration * workloads_per_run;
     fitted.chaos = {.families = profile.chaos.families};
     if (!problems_of(fitted).empty()) return profile;

@@ -112,31 +112,31 @@ class FaultSampler {
         std::min(turn + 1 + 2 * scenario_.duration / episodes.length, turns_max);
     while (++turn <= last) {
       RandomStream random = sampled_.source.child("episodes").stream(std::to_string(turn));
-      const std::string aim = episodes.aims.empty()
-                                  ? std::string(any_moment)
-                                  : random.pick(std::span<const std::string>(episodes.aims));
+      const std::string moment = episodes.when.empty()
+                                     ? std::string(any_moment)
+                                     : random.pick(std::span<const std::string>(episodes.when));
       const bool is_restart =
           others.empty() ||
           (!restarts.empty() && random.chance(episodes.restarts.value_or(Ratio{1, 5})));
       const auto& first = draw(is_restart ? restarts : others, random);
-      add_to_episode(turn, aim, first);
+      add_to_episode(turn, moment, first);
       Families seconds = others;
       std::erase(seconds, first);
       if (!seconds.empty() && random.chance(second_fault))
-        add_to_episode(turn, aim, draw(seconds, random));
+        add_to_episode(turn, moment, draw(seconds, random));
     }
   }
 
-  void add_to_episode(std::int64_t turn, const std::string& aim,
+  void add_to_episode(std::int64_t turn, const std::string& moment,
                       const Families::value_type& family) {
     FaultSpec fault;
     static_cast<FaultParameters&>(fault) = family.second;
     fault.kind = *family_kind(family.first, family.second);
     fault.turn = turn;
     fault.id = family.first + "-" + std::to_string(turn);
-    const bool is_aimed = aim != any_moment && !waits_for_target(topology_, fault);
-    if (is_aimed) {
-      fault.when = aim;
+    const bool is_targeted = moment != any_moment && !waits_for_target(topology_, fault);
+    if (is_targeted) {
+      fault.when = moment;
       // A hold names the sender of its request, and the probe is reached by the receiver.
       if (fault.node.empty() && has_target(fault.kind, fault) && !holds_message(fault.kind))
         fault.node = actor;

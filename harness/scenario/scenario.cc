@@ -109,7 +109,7 @@ void describe(Fields& fields, Scenario& scenario) {
 
   Fields& episodes = fields.table("episodes", fixed);
   episodes.add("length", scenario.episodes.length);
-  episodes.add("aims", scenario.episodes.aims);
+  episodes.add("when", scenario.episodes.when);
   episodes.add("restarts", scenario.episodes.restarts);
 
   Fields& chaos = fields.table("chaos", fixed);

@@ -152,7 +152,7 @@ struct Episodes {
       length{};  // The longest time from the start of an episode to its healing, or 0 for none.
   /// An episode draws one of these probes, or `any_moment`. Those of its faults that state no
   /// `when` wait for it, and those that state no `node` either hit the node that reaches it.
-  std::vector<std::string> aims{};
+  std::vector<std::string> when{};
   /// The share of the episodes that restart a server. A hunt measures what it can afford, and
   /// otherwise it is a fifth.
   std::optional<Ratio> restarts{};

@@ -100,12 +100,12 @@ class ScenarioChecker {
     }
     if (!topology_.has_server_programs)
       return problems_.add("episodes", "episodes need servers that are programs: use --cluster");
-    for (std::size_t i = 0; i < episodes.aims.size(); ++i) {
+    for (std::size_t i = 0; i < episodes.when.size(); ++i) {
       std::vector<std::string_view> known(topology_.probes.begin(), topology_.probes.end());
       known.push_back(any_moment);
-      if (std::ranges::count(known, episodes.aims[i]) == 0)
-        problems_.add(item_path("episodes.aims", i),
-                      unknown_word("probe", episodes.aims[i], known));
+      if (std::ranges::count(known, episodes.when[i]) == 0)
+        problems_.add(item_path("episodes.when", i),
+                      unknown_word("probe", episodes.when[i], known));
     }
     for (std::size_t i = 0; i < scenario_.properties.size(); ++i) {
       if (scenario_.properties[i].measure != Measure::none)
@@ -173,10 +173,10 @@ class ScenarioChecker {
     check("groups", !fault.groups.empty(), kind == FaultKind::partition);
     if (!fault.groups.empty() && !(fault.node.empty() && fault.peer.empty()))
       problems_.add(path + ".groups", "a partition has either 'groups', or 'node' and 'peer'");
-    const bool may_be_aimed = std::ranges::any_of(
-        scenario_.episodes.aims, [](const std::string& aim) { return aim != any_moment; });
+    const bool may_be_targeted = std::ranges::any_of(
+        scenario_.episodes.when, [](const std::string& moment) { return moment != any_moment; });
     check("delay", fault.delay.has_value(),
-          waits_for_target(topology_, fault) || (is_family && may_be_aimed));
+          waits_for_target(topology_, fault) || (is_family && may_be_targeted));
     check("for", fault.lasts.has_value(), info.lasts.has_value());
     check("restart_after", fault.restart_after.has_value(), info.restart_after.has_value());
     check("latency", fault.latency.has_value(), info.latency || kind == FaultKind::error_response);

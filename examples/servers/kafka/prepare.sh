@@ -24,12 +24,14 @@ listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093
 log.dirs=$new/formatted
 TEXT
 java -cp "$(<"$new/classpath")" -Dorg.slf4j.simpleLogger.defaultLogLevel=warn \
-  kafka.tools.StorageTool format --cluster-id Zh3kqLxQS0y7vT1nW9pB2w --config "$new/settings" >/dev/null
+  kafka.tools.StorageTool format --cluster-id Zh3kqLxQS0y7vT1nW9pB2w --config "$new/settings" \
+  >/dev/null
 # start.sh adds the node's id, and Kafka gives a directory without an id a new one.
 sed -i '/^#/d; /^node.id=/d; /^directory.id=/d' "$new/formatted/meta.properties"
 
 # The clients of Kafka 3 know only the first version of transactions.
-sed "s/^like = .*/like = \"kafka-${1%%.*}\"/" examples/servers/kafka/cluster.toml > "$new/cluster.toml"
+sed "s/^like = .*/like = \"kafka-${1%%.*}\"/" examples/servers/kafka/cluster.toml \
+  > "$new/cluster.toml"
 "$faultline" run "$new/cluster.toml" --seed 1 --out "$new/run" --no-shrink \
   --set duration=4s --set cluster.brokers=1 --set cluster.program.save_data=true \
   --set 'cluster.config={ "group.initial.rebalance.delay.ms" = 0 }' \
@@ -40,6 +42,7 @@ sed "s/^like = .*/like = \"kafka-${1%%.*}\"/" examples/servers/kafka/cluster.tom
   > "$new/run.log" 2>&1 || { cat "$new/run.log"; exit 1; }
 java -Xshare:dump -Xmx256m -XX:+UseSerialGC -cp "$(<"$new/classpath")" \
   -XX:SharedClassListFile="$(echo "$new"/run/*/data/broker-0/classes)" \
-  -XX:SharedArchiveFile="$new/classes.jsa" > "$new/dump.log" 2>&1 || { cat "$new/dump.log"; exit 1; }
+  -XX:SharedArchiveFile="$new/classes.jsa" > "$new/dump.log" 2>&1 ||
+  { cat "$new/dump.log"; exit 1; }
 rm -r "$new/run" "$new/settings" "$new/cluster.toml" "$new"/*.log
 mv "$new" "$KAFKA_LIBS/prepared"

@@ -33,7 +33,8 @@ fi
 
 if [ -n "$(find "$2" -name meta.properties)" ]; then
   :
-elif [ -d "$prepared" ] && grep -qx "log.dirs=$2" $settings && grep -q '^process.roles=.*controller' $settings; then
+elif [ -d "$prepared" ] && grep -qx "log.dirs=$2" $settings &&
+  grep -q '^process.roles=.*controller' $settings; then
   cp -r "$prepared/formatted/." "$2"
   grep '^node.id=' $settings >> "$2/meta.properties"
   sync

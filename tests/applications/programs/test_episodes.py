@@ -74,8 +74,10 @@ def test_the_fault_is_not_injected_if_there_is_no_such_thread():
 
 
 def test_the_draw_prefers_the_threads_that_follow_the_probe():
-    aimed = failures(run(LIVENESS, late('when = "add", node = "actor"'), "--seeds", 12, "--json"))
-    assert aimed >= 4  # The main thread follows it too. A blind draw has a chance of a tenth.
+    targeted = failures(
+        run(LIVENESS, late('when = "add", node = "actor"'), "--seeds", 12, "--json")
+    )
+    assert targeted >= 4  # The main thread follows it too. A blind draw has a chance of a tenth.
 
 
 def test_single_threads_are_drawn_if_they_have_no_names():
@@ -93,7 +95,7 @@ def test_our_own_servers_have_no_threads():
 
 EPISODES = """
 duration = "10s"
-episodes = { length = "2s", aims = ["add"] }
+episodes = { length = "2s", when = ["add"] }
 chaos.slow_disk = { for = "100ms", every = "1s" }
 chaos.clock_step.every = "1s"
 """
@@ -142,7 +144,7 @@ def test_a_hunt_prints_a_finding_at_once_and_cuts_it_to_its_episode():
         (EPISODES + 'chaos.from = "1s"', "'from', 'until' and 'intensity' have no meaning"),
         (EPISODES + 'fault = [{ at = "1s", kind = "kill" }]', "add turn = 1"),
         (EPISODES + 'fault = [{ at = "3s", turn = 1, kind = "kill" }]', "its episode ends before"),
-        ('episodes.aims = ["add"]', "expected a 'length'"),
+        ('episodes.when = ["add"]', "expected a 'length'"),
         (EPISODES + 'fault = [{ at = "0s", turn = 1, kind = "kill", delay = "5ms" }]', "not take"),
     ],
 )
@@ -159,8 +161,8 @@ episodes.length = "1s"
 """
 
 
-def test_a_profile_aims_at_the_probes_of_its_cluster():
-    pathlib.Path("p.toml").write_text(KAFKA + 'episodes.aims = ["write"]\n[chaos.late_thread]')
+def test_a_profile_waits_for_the_probes_of_its_cluster():
+    pathlib.Path("p.toml").write_text(KAFKA + 'episodes.when = ["write"]\n[chaos.late_thread]')
     pathlib.Path("c.toml").write_text(cluster() + 'program.probes.write.request = "^Produce$"')
     assert "use --cluster" in run(2, "p.toml").text
     assert re.search(r"injected +\d late_thread", run(0, "p.toml", "--cluster", "c.toml").text)
@@ -187,8 +189,8 @@ def test_a_run_whose_episodes_never_begin_has_tested_nothing():
     assert "no episode began" in run(1, "p.toml", *settings).text
 
 
-def test_an_aimed_fault_has_another_node_as_its_peer():
-    cut = 'episodes.aims = ["write"]\nchaos.reset = { peer = "one broker" }'
+def test_a_targeted_fault_has_another_node_as_its_peer():
+    cut = 'episodes.when = ["write"]\nchaos.reset = { peer = "one broker" }'
     probe = 'program.probes.write.request = "^Produce$"'
     pathlib.Path("p.toml").write_text(KAFKA + cut + cluster(3) + probe)
     assert re.search(r"injected +7 reset", run(0, "p.toml").text)

@@ -1,5 +1,5 @@
 // A Recording is the WorkloadState of one verification. It knows nothing about the cluster's faults
-// and settings, so it counts the errors of its clients and judges none.
+// and settings, so it counts the errors of its clients and reports none as unexpected.
 //
 // The clients run as fibers of one node, so the order of their calls is the order of the history's
 // events.

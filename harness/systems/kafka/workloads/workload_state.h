@@ -77,7 +77,7 @@ class WorkloadState {
 
   // --- errors ---
 
-  /// Judges an error that a client got: it is unexpected if no fault could justify it.
+  /// Checks an error that a client got: it is unexpected if no fault could justify it.
   virtual void check_error(const std::string& node, const client::ClientError& error) = 0;
   /// Does the same for a call to a coordinator, and for any call in a transaction.
   virtual void check_coordinator_error(const std::string& node, const client::ClientError& error) {

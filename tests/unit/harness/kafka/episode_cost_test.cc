@@ -36,7 +36,7 @@ TEST_CASE("episodes: a profile gets them only once its start has proved expensiv
   const Scenario fitted = fitted_to_cost(profile, expensive, 1);
   CHECK(has_episodes(fitted));
   CHECK(fitted.duration > profile.duration);
-  CHECK(fitted.episodes.aims == std::vector<std::string>{"leads", std::string(any_moment)});
+  CHECK(fitted.episodes.when == std::vector<std::string>{"leads", std::string(any_moment)});
 
   const Scenario written = profile_of_program(R"(fault = [{ at = "1s", kind = "kill" }])");
   CHECK(fitted_to_cost(written, expensive, 1) == written);
