@@ -328,6 +328,7 @@ void Run::run_episodes() {
   std::set<std::int64_t> turns;
   for (const FaultSpec& fault : scenario.faults) turns.insert(fault.turn);
 
+  world.run_for(scenario.episodes.from);
   bool goes_on = passes_check();
   for (const std::int64_t turn : turns) {
     if (!goes_on || (result.episodes > 0 && world.now() - began_ >= scenario.duration)) break;

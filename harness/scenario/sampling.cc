@@ -58,7 +58,7 @@ class FaultSampler {
       for (const auto& [name, family] : families) sample_family(name, family);
     }
     scenario_.chaos = {};
-    scenario_.episodes = {.length = scenario_.episodes.length};
+    scenario_.episodes = {.length = scenario_.episodes.length, .from = scenario_.episodes.from};
     topology_ = topology_of(scenario_);  // The topology now includes the sampled node lists.
 
     // Removes the faults that have no target with this seed, because their node is not in the

@@ -109,6 +109,7 @@ void describe(Fields& fields, Scenario& scenario) {
 
   Fields& episodes = fields.table("episodes", fixed);
   episodes.add("length", scenario.episodes.length);
+  episodes.add("from", scenario.episodes.from);
   episodes.add("when", scenario.episodes.when);
   episodes.add("restarts", scenario.episodes.restarts);
 

@@ -148,8 +148,9 @@ struct Chaos {
 /// faults of the families of [chaos], and ends with their healing and a check. The workload ends
 /// with the first episode that fails its check. docs/testing/hunting.md#episodes is the guide.
 struct Episodes {
-  Duration
-      length{};  // The longest time from the start of an episode to its healing, or 0 for none.
+  /// The longest time from the start of an episode to its healing, or 0 for no episodes.
+  Duration length{};
+  Duration from{};  // No episode begins before this time of the workload.
   /// An episode draws one of these probes, or `any_moment`. Those of its faults that state no
   /// `when` wait for it, and those that state no `node` either hit the node that reaches it.
   std::vector<std::string> when{};

@@ -114,7 +114,9 @@ class ScenarioChecker {
     }
     const Chaos& chaos = scenario_.chaos;
     if (chaos != Chaos{.families = chaos.families})
-      problems_.add("chaos", "with [episodes], 'from', 'until' and 'intensity' have no meaning");
+      problems_.add(
+          "chaos",
+          "with [episodes], 'from', 'until' and 'intensity' have no meaning; see episodes.from");
   }
 
   void check_times() {

@@ -2,8 +2,8 @@
 # prepare.sh RELEASE: does once what each start of a node would otherwise do, for the jars in
 # $KAFKA_LIBS. It formats a data directory, and archives the classes that a node loads (AppCDS).
 #
-# The list of those classes comes from a simulated run. So it is the same on every machine, and a
-# report replays with an archive that was made again.
+# The list of those classes comes from a simulated run. Two preparations differ in their bytes, and
+# so do the runs that use them. A report therefore replays only while its `prepared` folder exists.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 faultline=${FAULTLINE:-$(command -v faultline || echo build/release/cli/faultline)}

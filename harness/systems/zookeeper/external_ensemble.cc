@@ -31,6 +31,12 @@ class ExternalEnsemble final : public Deployment {
     return await_progress(state_.run, [this] { return unserving_server(); });
   }
 
+  bool check_episode() override {
+    if (!servers_->await_ready()) return false;
+    const Time healed = state_.now();
+    return await_progress(state_.run, [&] { return stuck_client(state_, healed); });
+  }
+
   void settle() override {
     if (!servers_->await_ready()) return;
     const Time healed = state_.now();

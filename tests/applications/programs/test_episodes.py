@@ -106,6 +106,11 @@ def test_a_run_goes_on_from_episode_to_episode():
     assert seed["episodes"] == 11  # Each ends as soon as its faults have.
 
 
+def test_no_episode_begins_before_its_time():
+    (seed,) = run(0, scenario(EPISODES), '--set=episodes.from="20s"', "--json").json["seeds"]
+    assert seed["episodes"] == 1 and seed["simulated_ns"] > 20e9
+
+
 @pytest.mark.parametrize("share, low, high", [("0%", 0, 0), ("1/5", 1, 5), ("100%", 7, 11)])
 def test_restarts_are_rationed(share, low, high):
     kills = 'chaos.kill = { restart_after = "1ms", every = "1ms" }'

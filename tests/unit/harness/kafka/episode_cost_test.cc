@@ -35,6 +35,7 @@ TEST_CASE("episodes: a profile gets them only once its start has proved expensiv
   const RunCost expensive{.set_up_seconds = 15, .other_seconds = 10, .servers = 1};
   const Scenario fitted = fitted_to_cost(profile, expensive, 1);
   CHECK(has_episodes(fitted));
+  CHECK(fitted.episodes.from == 1s);
   CHECK(fitted.duration > profile.duration);
   CHECK(fitted.episodes.when == std::vector<std::string>{"leads", std::string(any_moment)});
 
