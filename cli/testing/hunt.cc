@@ -62,7 +62,7 @@ Result<const harness::System*> hunted_system(const HuntOptions& options) {
   if (!options.focus.empty() && std::filesystem::exists(options.focus.front(), ignored) &&
       !std::filesystem::is_directory(options.focus.front(), ignored)) {
     const InputFile input = TRY(read_input(options.program, options.focus.front()));
-    const Result<const harness::System*> stated = harness::system_of(systems, input.text);
+    Result<const harness::System*> stated = harness::system_of(systems, input.text);
     if (stated) return stated;
     return Error(Errc::invalid_argument, input.path + ": system: " + stated.error().detail);
   }
@@ -349,14 +349,13 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
   };
 
   plan.on_long_run = [&](const harness::Attempt& attempt, const harness::HuntOutcome& run) {
+    const std::string without_finding = run.vacuous ? "tested nothing" : "valid";
     progress.say(fmt::format(
         "{:5.0f} s  {}, seed {}: {}{}", progress.seconds(), attempt.scenario.name, attempt.seed,
         run.cost.episodes == 0
             ? ""
             : harness::counted(static_cast<std::int64_t>(run.cost.episodes), "episode") + ", ",
-        !run.rule.empty() ? run.rule + ": " + run.sentence
-        : run.vacuous     ? "tested nothing"
-                          : "valid"));
+        run.rule.empty() ? without_finding : run.rule + ": " + run.sentence));
   };
 
   plan.on_cause = [&](harness::Cause& cause, const harness::Attempt& failure) -> Result<> {

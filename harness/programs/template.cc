@@ -23,7 +23,8 @@ TemplateTexts texts_of_node(const std::string& node) {
 /// otherwise by commas.
 std::string for_each_node(std::string_view text, const NodeNames& nodes) {
   // In a TOML text with double quotes, \n has become a line break already.
-  const std::size_t line_end = text.ends_with("\\n") ? 2 : text.ends_with('\n') ? 1 : 0;
+  std::size_t line_end = text.ends_with('\n') ? 1 : 0;
+  if (text.ends_with("\\n")) line_end = 2;
   const bool is_line = line_end > 0;
   std::string all;
   for (const std::string& node : nodes) {

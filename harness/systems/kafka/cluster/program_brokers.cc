@@ -47,15 +47,14 @@ TemplateNames broker_template_names(const Scenario& scenario, const std::string&
   const Cluster& cluster = spec_of(scenario).cluster;
   const NodeNames voters = voter_names(scenario);
   const bool votes = std::ranges::count(voters, node) > 0;
+  const char* const roles_of_broker = votes ? "broker,controller" : "broker";
   const std::string data = sim::process::data_directory;
 
   TemplateNames names{
       {{"peers", broker_names(scenario)}, {"voters", voters}},
       {{"config", as_lines(settings_of_program(scenario))},
        {"first_config", as_lines(cluster.first_config)},
-       {"roles", !is_broker(node) ? "controller"
-                 : votes          ? "broker,controller"
-                                  : "broker"},
+       {"roles", is_broker(node) ? roles_of_broker : "controller"},
        {"rack", rack_of(scenario, node)},
        {"directories",
         cluster.directories.high > 1 && is_broker(node) ? data + "/0," + data + "/1" : data}}};
