@@ -151,7 +151,9 @@ class Histories:
         self.check_recovered()
         self.make_voters(1, 2)
         self.assertEqual([self.names(node) for node in NODES], [{"first"}] * 3)
-        eventually("health", lambda: not self.problems())
+        # `down` stops the brokers at once. If the survivor was not the last to leave the ISR, the
+        # replica that had all records is now empty, and `health` rightly reports that election.
+        eventually("health", lambda: self.problems() <= {"recent_unclean_election"})
 
         self.kill(3)
         self.write("after", 1, 2)
