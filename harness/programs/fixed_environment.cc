@@ -6,11 +6,24 @@
 #include "sim/process/command.h"
 
 namespace faultline::harness {
+namespace {
+
+// A directory inside the project gets a relative path, which is right in another clone too.
+void record_mount(std::string& real, const std::string& directory) {
+  if (real.starts_with('$')) {
+    const char* const value = sim::process::inherited_value(real.substr(1));
+    if (value != nullptr && *value != '\0') real = sim::process::absolute_path(value);
+  }
+  if (real.starts_with(directory + "/")) real.erase(0, directory.size() + 1);
+}
+
+}  // namespace
 
 void record_environment(ProgramSpec& program, bool is_from_report) {
   if (is_from_report && !sim::process::is_directory(program.directory)) program.directory.clear();
   program.directory = sim::process::absolute_path(program.directory);
 
+  for (auto& [name, real] : program.mounts) record_mount(real.text, program.directory);
   for (const std::string& name : std::exchange(program.inherit_environment, {})) {
     if (const char* value = sim::process::inherited_value(name))
       program.environment.try_emplace(name, value);
@@ -27,6 +40,13 @@ void record_environment(ProgramSpec& program, bool is_from_report) {
 }
 
 void check_environment(const ProgramSpec& program, const std::string& path, Problems& problems) {
+  for (const auto& [name, real] : program.mounts) {
+    if (!real.text.starts_with('$')) continue;
+    const char* const value = sim::process::inherited_value(real.text.substr(1));
+    if (value == nullptr || *value == '\0')
+      problems.add(path + ".mounts." + quote_key(name),
+                   "the variable " + real.text.substr(1) + " is not set in this shell");
+  }
   for (const std::string& name : program.inherit_environment) {
     if (program.environment.contains(name)) continue;
     const char* const value = sim::process::inherited_value(name);

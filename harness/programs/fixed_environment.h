@@ -8,12 +8,12 @@
 
 namespace faultline::harness {
 
-/// Writes into `program` what it would take from this process: the working directory, PATH and the
-/// values of `inherit_environment`. A report then has them. A directory that was recorded on
-/// another machine, and does not exist here, gives place to the working directory.
+/// Writes into `program` what it would take from this process: the working directory, PATH, and the
+/// variables of `inherit_environment` and `mounts`. A report then has them. A directory that was
+/// recorded on another machine, and does not exist here, gives place to the working directory.
 void record_environment(ProgramSpec& program, bool is_from_report);
 
-/// Reports each variable of `inherit_environment` that has no value.
+/// Reports each variable of `inherit_environment` and `mounts` that has no value.
 void check_environment(const ProgramSpec& program, const std::string& path, Problems& problems);
 
 /// Like machine_options(), with the fixed environment. `run` decides what the supervisor notes.

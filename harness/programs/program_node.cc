@@ -97,6 +97,7 @@ sim::process::MachineOptions machine_options(const ProgramSpec& program, const s
   for (const auto& [variable, value] : program.environment)
     options.command.environment.push_back(variable + "=" + filled(value.text));
   for (const auto& [file, content] : program.files) options.files[file] = filled(content.text);
+  for (const auto& [point, real] : program.mounts) options.mounts[point] = real.text;
   if (!program.init.empty()) options.files[init_file] = filled(program.init) + "\nsync\n";
   return options;
 }

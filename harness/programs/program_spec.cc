@@ -96,6 +96,7 @@ void describe(Fields& fields, ProgramSpec& program) {
   fields.add("environment", program.environment, fixed);
   fields.add("inherit_environment", program.inherit_environment, fixed);
   fields.add("files", program.files, fixed);
+  fields.add("mounts", program.mounts, fixed);
   fields.add("probes", program.probes, fixed);
   fields.add("actions", program.actions, fixed);
   fields.add("save_data", program.save_data, fixed);
@@ -109,6 +110,8 @@ ExternalProgram external_program(const ProgramSpec& program) {
   for (const std::string& word : program.command) text += " " + shell_quote(word);
   for (const auto& [name, content] : program.files)
     text += "\nwith the file " + shell_quote(name) + ":\n" + content.text;
+  for (const auto& [name, real] : program.mounts)
+    text += "\nwith the directory " + shell_quote(real.text) + " as " + shell_quote(name);
   if (!program.init.empty()) text += "\nafter the script:\n" + program.init;
   for (const auto& [name, script] : program.actions)
     text += "\nwith the action " + shell_quote(name) + ":\n" + script.text;
@@ -146,6 +149,13 @@ void check_program(const ProgramSpec& program, bool is_server, const TemplateNam
                    "expected the name of a file, without a directory");
   }
 
+  for (const auto& [name, real] : program.mounts) {
+    const bool is_plain = name.find('/') == std::string::npos && !name.starts_with('.');
+    if (name.empty() || !is_plain || program.files.contains(name))
+      problems.add(path + ".mounts." + quote_key(name),
+                   "expected a name that is free in {{files}}, without a directory");
+  }
+
   for (const auto& [name, script] : program.actions)
     check_template("actions." + quote_key(name), script.text);
   for (const auto& [name, probe] : program.probes)
@@ -169,6 +179,7 @@ void refuse_keys_of_servers(const ProgramSpec& program, const std::string& path,
   };
   refuse(!program.probes.empty(), "probes");
   refuse(!program.actions.empty(), "actions");
+  refuse(!program.mounts.empty(), "mounts");
   refuse(program.save_data, "save_data");
 }
 

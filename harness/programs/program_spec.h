@@ -66,6 +66,9 @@ struct ProgramSpec {
   Named<ConfigText> environment;
   std::vector<std::string> inherit_environment;  // See fixed_environment.h.
   Named<ConfigText> files;
+  /// Directories that appear in {{files}}, so that a run does not depend on where they are.
+  /// "$NAME" stands for the value of a variable of this process.
+  Named<ConfigText> mounts;
   Named<ProbeSpec> probes;
   Named<ConfigText>
       actions;             // The shell scripts that the faults `command` and `offline_command` run.

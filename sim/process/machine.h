@@ -48,6 +48,9 @@ struct MachineOptions {
   /// The contents of the files in `files_directory`, by name. A name with a slash is a path, and
   /// hides the real file at that path.
   std::map<std::string, std::string> files{};
+  /// Real directories that the program can read in `files_directory`, by their name there. A
+  /// relative path starts at the command's directory.
+  std::map<std::string, std::string> mounts{};
   /// Whether `data_directory` exists. It is the node's disk (data_directory.h).
   bool has_disk = false;
   /// The user that the program appears to run as (container/users.h). If empty, it is the real

@@ -2,47 +2,42 @@
 # prepare.sh RELEASE: does once what each start of a node would otherwise do, for the jars in
 # $KAFKA_LIBS. It formats a data directory, and archives the classes that a node loads (AppCDS).
 #
-# The list of those classes comes from a simulated run. Two preparations differ in their bytes, and
-# so do the runs that use them. A report therefore replays only while its `prepared` folder exists.
+# All of it happens in a simulated run, so the same build of Faultline makes the same bytes in any
+# clone, and a report replays there. Another build may not, so it prepares the release again.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 faultline=${FAULTLINE:-$(command -v faultline || echo build/release/cli/faultline)}
 [[ -x $faultline ]] || ./dev build
+
+here=examples/servers/kafka
+stamp=$(cat "$faultline" $here/{prepare.sh,start.sh,cluster.toml} | cksum)
+exec 9< "$KAFKA_LIBS"
+flock 9
+[[ $(cat "$KAFKA_LIBS/prepared/stamp" 2> /dev/null) != "$stamp" ]] || exit 0
 echo "preparing Apache Kafka $1 for quick starts, which takes about a minute"
 
-new=$KAFKA_LIBS/prepared.new
-rm -rf "$new"
-mkdir -p "$new"
-find "$KAFKA_LIBS" -name '*.jar' | LC_ALL=C sort | paste -sd: > "$new/classpath"
+new=$(mktemp -d)
+trap 'rm -rf "$new"' EXIT
+rm -rf "$KAFKA_LIBS"/prepared{,.new}
+# The archive records the times of the jars.
+touch --date=2023-11-01T00:00:00Z "$KAFKA_LIBS"/*.jar
 
-cat > "$new/settings" <<TEXT
-process.roles=broker,controller
-node.id=0
-controller.quorum.voters=0@localhost:9093
-controller.listener.names=CONTROLLER
-listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093
-log.dirs=$new/formatted
-TEXT
-java -cp "$(<"$new/classpath")" -Dorg.slf4j.simpleLogger.defaultLogLevel=warn \
-  kafka.tools.StorageTool format --cluster-id Zh3kqLxQS0y7vT1nW9pB2w --config "$new/settings" \
-  >/dev/null
-# start.sh adds the node's id, and Kafka gives a directory without an id a new one.
-sed -i '/^#/d; /^node.id=/d; /^directory.id=/d' "$new/formatted/meta.properties"
-
+action="$here/start.sh {{files}}/server.properties {{data}} prepare"
 # The clients of Kafka 3 know only the first version of transactions.
-sed "s/^like = .*/like = \"kafka-${1%%.*}\"/" examples/servers/kafka/cluster.toml \
-  > "$new/cluster.toml"
+sed "s/^like = .*/like = \"kafka-${1%%.*}\"/" $here/cluster.toml > "$new/cluster.toml"
 "$faultline" run "$new/cluster.toml" --seed 1 --out "$new/run" --no-shrink \
-  --set duration=4s --set cluster.brokers=1 --set cluster.program.save_data=true \
+  --set duration=5s --set cluster.brokers=1 --set cluster.program.save_data=true \
   --set 'cluster.config={ "group.initial.rebalance.delay.ms" = 0 }' \
   --set 'topic=[{ name = "orders" }, { name = "invoices" }]' --set 'producer[0].topics=["orders"]' \
   --set 'group=[{ name = "billing", commit = "after", every = "200ms" }]' \
   --set 'pipeline=[{ name = "biller", to = "invoices", every = "200ms" }]' \
-  --set 'cluster.program.environment.KAFKA_OPTS="-XX:DumpLoadedClassList={{data}}/classes"' \
-  > "$new/run.log" 2>&1 || { cat "$new/run.log"; exit 1; }
-java -Xshare:dump -Xmx256m -XX:+UseSerialGC -cp "$(<"$new/classpath")" \
-  -XX:SharedClassListFile="$(echo "$new"/run/*/data/broker-0/classes)" \
-  -XX:SharedArchiveFile="$new/classes.jsa" > "$new/dump.log" 2>&1 ||
-  { cat "$new/dump.log"; exit 1; }
-rm -r "$new/run" "$new/settings" "$new/cluster.toml" "$new"/*.log
-mv "$new" "$KAFKA_LIBS/prepared"
+  --set 'fault=[{ at = "4s", kind = "offline_command", action = "prepare" }]' \
+  --set "cluster.program.actions.prepare='$action'" \
+  --set "cluster.program.environment.PATH='$(dirname "$(command -v java)"):/usr/bin:/bin'" \
+  --set 'cluster.program.environment.KAFKA_OPTS="-XX:DumpLoadedClassList=/tmp/classes"' \
+  > "$new/log" 2>&1 || { cat "$new/log"; exit 1; }
+
+mkdir "$KAFKA_LIBS/prepared.new"
+cp "$new"/run/*/data/broker-0/{classes.jsa,formatted.tar} "$KAFKA_LIBS/prepared.new"
+echo "$stamp" > "$KAFKA_LIBS/prepared.new/stamp"
+mv "$KAFKA_LIBS"/prepared{.new,}

@@ -1,7 +1,15 @@
 #!/bin/sh
 # start.sh SERVER.PROPERTIES DATA_DIRECTORY: starts a node of Apache Kafka, whose directories are
 # formatted the first time. It adds the listeners, which Kafka wants to match the node's roles.
+# The jars are in `kafka` beside the settings.
+#
+# With `prepare` as a third argument, it makes the files of prepare.sh in the data directory.
 set -ef
+# A run must not depend on where the project is.
+cd /
+unset OLDPWD
+jars=${1%/*}/kafka
+
 case $(sed -n 's/^process.roles=//p' "$1") in
   broker) listeners=PLAINTEXT://:9092 ;;
   controller) listeners=CONTROLLER://:9093 ;;
@@ -19,29 +27,39 @@ settings=/tmp/server.properties
 
 # The options avoid work that a short run does not repay, and threads that wake up for nothing.
 java="java -XX:-PrintWarnings -Xms256m -Xmx256m -Xmn128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
-java="$java -Xverify:none -XX:-UsePerfData -XX:+DisableAttachMechanism"
+java="$java -Xverify:none -XX:-UsePerfData -XX:+DisableAttachMechanism -XX:-UseContainerSupport"
 java="$java -XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=0"
 java="$java -Dorg.slf4j.simpleLogger.defaultLogLevel=${KAFKA_LOG_LEVEL:-warn} ${KAFKA_OPTS:-}"
 
 # prepare.sh has formatted a directory, and has archived the classes that a node loads.
-prepared=$KAFKA_LIBS/prepared
+prepared=$jars/prepared
 if [ -d "$prepared" ]; then
-  java="$java -XX:SharedArchiveFile=$prepared/classes.jsa -cp $(cat "$prepared/classpath")"
-else
-  java="$java -cp $(find "$KAFKA_LIBS" -name '*.jar' | sort | paste -sd:)"
+  java="$java -XX:SharedArchiveFile=$prepared/classes.jsa"
 fi
+java="$java -cp $(find "$jars" -maxdepth 1 -name '*.jar' | sort | paste -sd:)"
+format() { $java kafka.tools.StorageTool format --cluster-id Zh3kqLxQS0y7vT1nW9pB2w --config "$1"; }
 
-if [ -n "$(find "$2" -name meta.properties)" ]; then
+if [ "${3:-}" = prepare ]; then
+  $java -Xshare:dump -XX:DumpLoadedClassList= -XX:SharedClassListFile=/tmp/classes \
+    -XX:SharedArchiveFile="$2/classes.jsa" > /dev/null
+  sed 's,^log.dirs=.*,log.dirs=/tmp/formatted,' $settings > /tmp/format.properties
+  format /tmp/format.properties
+  # A node adds its id, and Kafka gives a directory without an id a new one.
+  sed -i '/^#/d; /^node.id=/d; /^directory.id=/d' /tmp/formatted/meta.properties
+  tar --create --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner \
+    --file "$2/formatted.tar" -C /tmp/formatted .
+  exec sync
+elif [ -n "$(find "$2" -name meta.properties)" ]; then
   :
 elif [ -d "$prepared" ] && grep -qx "log.dirs=$2" $settings &&
   grep -q '^process.roles=.*controller' $settings; then
-  cp -r "$prepared/formatted/." "$2"
+  tar --extract --touch --no-same-owner --no-overwrite-dir --file "$prepared/formatted.tar" -C "$2"
   grep '^node.id=' $settings >> "$2/meta.properties"
   sync
 else
-  # shellcheck disable=SC2086
-  $java kafka.tools.StorageTool format --cluster-id Zh3kqLxQS0y7vT1nW9pB2w --config $settings
+  format $settings
   sync
 fi
+echo "Kafka starts"
 # shellcheck disable=SC2086
 exec $java kafka.Kafka $settings

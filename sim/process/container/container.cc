@@ -129,6 +129,13 @@ Result<> Container::open() {
     return Error(Errc::not_found,
                  "the program's directory '" + directory + "': " + failure.message());
   directory = absolute;
+  for (auto& [name, real] : options_.mounts) {
+    const std::filesystem::path path = std::filesystem::path(directory) / real;
+    if (!is_directory(path))
+      return Error(Errc::not_found,
+                   fmt::format("the directory of the mount '{}' is missing: {}", name, real));
+    real = std::filesystem::canonical(path, failure).string();
+  }
 
   TRY(check_facilities());
   filter_for(options_.has_disk);  // Build the filter now, so that child processes inherit it.
@@ -268,8 +275,15 @@ void Container::note_change(std::string path) {
 
 void Container::note_read(const std::string& path) {
   constexpr std::size_t paths_max = 100'000;
-  if ((options_.start_seed || options_.notes_reads) && notes.read_paths.size() < paths_max)
-    notes.read_paths.insert(path);
+  if (!(options_.start_seed || options_.notes_reads) || notes.read_paths.size() >= paths_max)
+    return;
+  for (const auto& [name, real] : options_.mounts) {
+    const std::string point = fmt::format("{}/{}/", files_directory, name);
+    if (!path.starts_with(point)) continue;
+    notes.read_paths.insert(real + path.substr(point.size() - 1));
+    return;
+  }
+  notes.read_paths.insert(path);
 }
 
 // Writes the container's own copy of /etc/hosts. The open must not follow a symbolic link, because

@@ -110,6 +110,13 @@ bool add_own_files(const MachineOptions& options) {
     if (!is_path(name) && !create_file(fmt::format("{}/{}", files_directory, name), text))
       return false;
   }
+  for (const auto& [name, real] : options.mounts) {
+    const std::string point = fmt::format("{}/{}", files_directory, name);
+    if (::mkdir(point.c_str(), 0755) != 0 ||
+        ::mount(real.c_str(), point.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0 ||
+        !make_read_only(point.c_str()))
+      return false;
+  }
   set_fixed_time(files_directory);
   return !options.has_disk || (::mkdir(data_directory, 0755) == 0 && mount_empty(data_directory));
 }

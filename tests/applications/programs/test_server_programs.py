@@ -273,8 +273,7 @@ def test_programs_get_only_the_variables_that_the_scenario_names(folder):
 
 def test_an_inherited_value_is_no_template(folder):
     store = server(f"env; {IDLE}", 'inherit_environment = ["NAMED"]')
-    run(0, store, client(), variables={"NAMED": "{{name}} {{"})
-    assert "NAMED={{name}} {{" in log_of("store-0")
+    assert "would be a template" in run(2, store, client(), variables={"NAMED": "{{name}}"})
 
 
 def test_a_report_replays_in_another_shell_and_folder(folder):
@@ -283,6 +282,25 @@ def test_a_report_replays_in_another_shell_and_folder(folder):
     moved = shutil.copytree(reported("report.html").parent, folder / "elsewhere/report")
     options = {"cwd": moved.parent, "variables": {"OTHER": "two"}, "status": 1}
     assert "matches the report" in text_of(moved / "report.html", "--allow-commands", **options)
+
+
+def test_a_mount_is_read_only_and_its_report_replays_in_another_clone(folder):
+    (folder / "first/jars").mkdir(parents=True)
+    (folder / "first/jars/one").write_text("content")
+    script = "set -e; realpath {{files}}/lib/one; cat {{files}}/lib/one; ! touch {{files}}/lib/two"
+    programs = server(f"{script} || exit; {IDLE}", 'mounts.lib = "$JARS"'), client(LOSES)
+    assert "the variable JARS is not set" in run(2, *programs)
+    shutil.copy(folder / "s.toml", folder / "first")
+    options = {"cwd": folder / "first", "variables": {"JARS": str(folder / "first/jars")}}
+    text_of("s.toml", "--out", "out", "--no-shrink", status=1, **options)
+
+    clone = (folder / "first").rename(folder / "another-clone")
+    words = *clone.glob("out/*/report.html"), "--allow-commands"
+    assert "matches the report" in text_of(*words, status=1, cwd=clone)
+    (clone / "jars/one").write_text("changed")
+    assert "changed jars/one" in text_of(*words, status=1, cwd=clone)
+    shutil.rmtree(clone / "jars")
+    assert "the mount 'lib' is missing: jars" in text_of(*words, status=1, cwd=clone)
 
 
 def test_an_unrelated_variable_does_not_change_a_replay(folder):

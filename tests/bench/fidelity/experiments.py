@@ -35,7 +35,7 @@ class Experiment:
         """Changes with the scenario's values, but not with its comments. A measurement holds for
         one digest. How the program finds its jars is no part of that."""
         scenario = copy.deepcopy(self.scenario)
-        scenario["cluster"].get("program", {}).pop("inherit_environment", None)
+        scenario["cluster"].get("program", {}).pop("mounts", None)
         return hashlib.sha256(json.dumps(scenario, sort_keys=True).encode()).hexdigest()[:8]
 
 
