@@ -49,6 +49,8 @@ Topology ApplicationSystem::topology(const Scenario& scenario) const {
   for (const FaultInfo& info : fault_infos()) {
     if (is_of_program(info.kind)) topology.own_faults.push_back(info.kind);
   }
+  if (std::ranges::none_of(programs_of(scenario), &Program::real_time))
+    topology.own_faults.push_back(FaultKind::late_thread);
   return topology;
 }
 

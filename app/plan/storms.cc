@@ -23,7 +23,7 @@ constexpr std::int64_t storm_records_max = output_records_max / 5;
 
 enum class StormStyle : std::uint8_t {
   one_kind,    // Dozens of faults of one kind, for a counter that is never reset, or a leak.
-  mixed,       // About half of the kinds.
+  mixed,       // About half of the kinds, and late threads.
   restarts,    // Also restarts. They come early, because a restart cures a stall.
   long_fault,  // Also one fault that outlasts the program's session.
 };
@@ -80,6 +80,7 @@ class StormMaker {
     } else if (!kinds.empty()) {
       add_mix(swarm_of(kinds));
     }
+    if (style_ == StormStyle::mixed && rows_.contains(FaultCategory::pause)) add_late_threads();
 
     PlannedRun run{
         .category = FaultCategory::storm,
@@ -224,6 +225,28 @@ class StormMaker {
           if (!at_retry.when.empty()) at_retry.occurrence = 2;
         }
       }
+    }
+  }
+
+  // Most threads of a program take no part in a race, so several are tried in turn.
+  void add_late_threads() {
+    using std::chrono::milliseconds;
+    constexpr int count = 6;
+    const auto is_real = [](const FaultSetting& one) { return one.program.real_time; };
+    if (std::ranges::any_of(plan_.settings, is_real)) return;
+
+    const Duration length = std::chrono::ceil<milliseconds>(length_ / count);
+    for (int index = 0; index < count; ++index) {
+      const Program& program = random_.pick(std::span(plan_.settings)).program;
+      FaultSpec fault;
+      fault.kind = FaultKind::late_thread;
+      fault.node = program.nodes()[random_.below(static_cast<std::uint64_t>(program.count))];
+      fault.at = {begin_ + index * length, begin_ + index * length};
+      fault.lasts = {{length, length}};
+      const Duration latency = milliseconds(random_.between(20, 300));
+      fault.latency = {{latency, latency}};
+      fault.count = {{1, 1}};
+      faults_.emplace(fault.at.low, fault);
     }
   }
 

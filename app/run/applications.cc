@@ -237,7 +237,7 @@ bool Applications::on_fault(const FaultSpec& fault, const std::string& node) {
 }
 
 static bool only_slows(FaultKind kind) {
-  return kind == FaultKind::pause || kind == FaultKind::throttle;
+  return kind == FaultKind::pause || kind == FaultKind::throttle || kind == FaultKind::late_thread;
 }
 
 /// See Outage::server.

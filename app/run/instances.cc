@@ -68,6 +68,7 @@ void Instances::add(const std::string& name, const std::function<bool()>& has_wo
 
   Machine* machine = nodes_.emplace_back(context_.run, program_, *options, hooks).machine();
   context_.dependencies.services().add(nodes_.back());
+  late_threads_.emplace_back(context_.run, nodes_.back());
   if (machine != nullptr && program_.real_time)
     context_.run.world.add_node("pace", {"pace"}, [machine](Env& env) { machine->keep_pace(env); });
 }

@@ -5,6 +5,7 @@
 #include "app/trace/expectation.h"
 #include "app/trace/kept_files.h"
 #include "app/trace/trace_view.h"
+#include "harness/programs/late_threads.h"
 #include "harness/programs/program_node.h"
 
 namespace faultline::harness {
@@ -97,6 +98,7 @@ class Instances {
   const std::vector<std::unique_ptr<BrokerClient>>& brokers_;
 
   std::deque<ProgramNode> nodes_;
+  std::deque<LateThreads> late_threads_;
   bool is_removed_ = false;
   std::set<std::string> short_lived_;  // See short_lived_form.
   /// This map and the next are keyed by instance.

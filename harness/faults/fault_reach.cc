@@ -59,10 +59,12 @@ std::optional<Miss> miss_of_node(const Topology& topology, FaultKind kind,
     return Miss{"node", "a list must have only servers or only clients: write two faults"};
 
   const bool is_program = is_among(topology.programs, affected.front());
-  if (is_of_program(kind) && !is_program)
+  const bool is_late = kind == FaultKind::late_thread && !topology.has_server_programs;
+  if ((is_of_program(kind) || is_late) && !is_program)
     return Miss{"node", "'" + std::string(info_of(kind).name) +
                             "' applies to programs only: set node = \"clients\""};
-  const bool suits_program = is_program && (kind == FaultKind::stop || kind == FaultKind::wipe);
+  const bool suits_program =
+      is_program && (kind == FaultKind::stop || kind == FaultKind::wipe || is_late);
   if (is_among(topology.clients, affected.front()) && !hits_clients(kind) && !suits_program) {
     return Miss{
         "node",

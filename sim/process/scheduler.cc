@@ -177,6 +177,18 @@ std::vector<ThreadName> Scheduler::threads_at_work(Duration within) {
   return names;
 }
 
+void Scheduler::number_threads_anew() {
+  threads_numbered_ = 0;
+  for (Thread& thread : threads) {
+    if (thread.state == Thread::State::ended) continue;
+    thread.number = ++threads_numbered_;
+    thread.shared_name.reset();
+    thread.inherited_name.clear();
+    thread.last_turn = env_.clock.now();
+    thread.was_woken = false;
+  }
+}
+
 void Scheduler::set_lateness(const std::string& id, std::optional<Lateness> lateness) {
   if (lateness) {
     latenesses_.insert_or_assign(id, *std::move(lateness));

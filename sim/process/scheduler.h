@@ -94,6 +94,8 @@ class Scheduler {
   /// These implement Machine::threads_at_work() and Machine::set_lateness().
   std::vector<ThreadName> threads_at_work(Duration within);
   void set_lateness(const std::string& id, std::optional<Lateness> lateness);
+  /// Forgets which thread has run when, because a copy of a start does not know that.
+  void number_threads_anew();
 
   // --- Waits. ---
 

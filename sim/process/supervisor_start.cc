@@ -63,6 +63,7 @@ Result<> Supervisor::start_ahead() {
   }
 
   use_random(env_.random);
+  scheduler_.number_threads_anew();
   const std::vector<EarlyLine> lines = *std::exchange(early_lines_, std::nullopt);
   for (const EarlyLine& line : lines) {
     TRY(sleep_until(scheduler_.on_node_clock(line.at)));

@@ -64,3 +64,35 @@ class FailedStorm(InProject):
         events = map(json.loads, (self.folder / "history.jsonl").read_text().splitlines())
         first, second = (one["time"] for one in events if one.get("f") == "lost_response")
         self.assertLess(first, second)
+
+
+# It acknowledges an entry without its output if the helper has not rendered it within 5 ms.
+IMPATIENT = """
+import queue, redis, threading, time
+server, jobs, rendered = redis.Redis(), queue.SimpleQueue(), {}
+def render():
+    while True:
+        number, fields = jobs.get()
+        rendered[number] = fields
+threading.Thread(target=render, daemon=True).start()
+position = "0"
+while True:
+    found = server.xreadgroup("billing", "one", {"orders": position}, block=5000)
+    for number, fields in found[0][1] if found else []:
+        jobs.put((number, fields))
+        for _ in range(5):
+            time.sleep(0.001)
+        if number in rendered:
+            print(*fields.values(), flush=True)
+        server.xack("orders", "billing", number)
+    position = ">"
+"""
+
+
+@pytest.mark.ci
+@pytest.mark.needs("redis-server")
+class LateThread(InProject):
+    def test_a_storm_finds_a_race_between_threads(self):
+        self.write("work.py", IMPATIENT)
+        self.write("faultline.toml", WORKING.replace('"lost-response", "storm"', '"storm"'))
+        self.assertIn("had its threads '#2' late", self.app(1, "--runs", 2)["text"])

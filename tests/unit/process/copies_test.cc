@@ -24,6 +24,7 @@ struct Seen {
   std::string printed;
   std::uint64_t hash = 0;
   StartCounts starts;
+  std::vector<std::uint64_t> threads;  // Those at work when the last line was printed.
 };
 
 /// Runs the script `starts` times on one machine.
@@ -40,8 +41,12 @@ Seen run_starts(std::string_view script, int starts = 1, std::uint64_t seed = 1,
   World world({.seed = seed});
   world.add_node("app", {"app"}, [&](Env& env) {
     for (int start = 0; start < starts; ++start) {
-      (void)machine->run(
-          env, [&](auto, std::string_view line) { seen.printed += std::string(line) + "\n"; });
+      (void)machine->run(env, [&](auto, std::string_view line) {
+        seen.printed += std::string(line) + "\n";
+        seen.threads.clear();
+        for (const ThreadName& one : machine->threads_at_work(1h))
+          seen.threads.push_back(one.number);
+      });
     }
   });
 
@@ -87,6 +92,20 @@ print(os.urandom(4), time.time(), os.stat("/tmp/made").st_mtime, open("/proc/sel
   const Seen other_seed = run_starts(script, 1, 2);
   CHECK(other_seed.starts == copied.starts);
   CHECK(other_seed.printed != cold.printed);
+}
+
+TEST_CASE("copies: the same threads can be made late in a copy and in its original") {
+  const std::string_view script = R"(
+for _ in range(8): threading.Thread(target=time.sleep, args=[9999], daemon=True).start()
+time.sleep(0.1)
+meet_world()
+print("met")
+)";
+  const Seen cold = run_starts(script);
+  const Seen copied = run_starts(script);
+  CHECK(copied.starts == StartCounts{.copied = 1});
+  CHECK(cold.threads.size() == 9);
+  CHECK(copied.threads == cold.threads);
 }
 
 TEST_CASE("copies: a restart has new random bytes, and sees the files of the start before it") {
