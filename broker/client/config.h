@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -14,6 +15,11 @@
 #include "base/time.h"
 #include "runtime/backoff.h"
 #include "runtime/network.h"
+
+namespace faultline::protocol {
+enum class ApiKey : std::int16_t;
+enum class ErrorCode : std::int16_t;
+}  // namespace faultline::protocol
 
 namespace faultline::client {
 
@@ -47,6 +53,9 @@ struct ClusterConfig {
   /// records. It has no configuration key, and is set by scenarios that model Kafka's behaviour
   /// (docs/testing/scenarios.md#whose-behaviour).
   bool like_java = false;
+  /// If set, it is told of each error code in a coordinator's response, also of those that the
+  /// client then retries.
+  std::function<void(protocol::ApiKey, protocol::ErrorCode)> on_refusal = {};
 
   /// Errors: invalid_argument; the detail names the setting.
   Result<> validate() const;

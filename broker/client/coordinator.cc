@@ -65,6 +65,7 @@ void Coordinator::reach_probe_of(protocol::ApiKey api, std::int32_t broker) {
 /// Converts a response's error code to a ClientError, and forgets the coordinator if it may have
 /// moved.
 ClientError Coordinator::refused(protocol::ApiKey api, ErrorCode code) {
+  if (cluster_.config().on_refusal) cluster_.config().on_refusal(api, code);
   // A coordinator also returns these errors after it has appended records that it could not commit.
   // The next coordinator may have those records.
   const bool moved = code == ErrorCode::not_coordinator ||

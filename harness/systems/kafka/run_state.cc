@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/format.h>
 #include "broker/catalog/counters.h"
 #include "broker/client/connection.h"
 #include "harness/run/client_pause.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
+#include "harness/systems/kafka/fatal_errors.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/server_settings.h"
 #include "harness/systems/kafka/spec/targets.h"
@@ -210,8 +212,14 @@ client::ClusterConfig RunState::cluster_config(const std::string& client_id,
 }
 
 client::ClusterConfig RunState::application_config(const std::string& client_id,
-                                                   Duration request_timeout) const {
+                                                   Duration request_timeout) {
   client::ClusterConfig config = cluster_config(client_id, request_timeout);
+  config.on_refusal = [this, client_id](protocol::ApiKey request, protocol::ErrorCode code) {
+    if (is_not_retried(request, code))
+      unexpected_error(client_id, fmt::format("fatal-error/{}", to_string(code)),
+                       fmt::format("{} got {}, which the Java client up to 3.3 does not retry",
+                                   protocol::to_string(request), to_string(code)));
+  };
   if (spec.old_versions)
     sample_versions(config.connection, client_source(client_id).stream("versions"));
 

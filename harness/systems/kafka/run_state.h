@@ -106,7 +106,7 @@ struct RunState : WorkloadState {
   client::ClusterConfig cluster_config(const std::string& client_id,
                                        Duration request_timeout) const override;
   client::ClusterConfig application_config(const std::string& client_id,
-                                           Duration request_timeout) const override;
+                                           Duration request_timeout) override;
   bool lists(protocol::ApiKey request) const override { return view->lists(request); }
   bool needs_sizes() const override;
   /// Returns whether the topic syncs records before it acknowledges them.

@@ -28,7 +28,7 @@ RUN = re.compile(r" *\d+ s  (?P<profile>\S+), seed (?P<seed>\d+): (?:(?P<episode
 
 def shows(bug, report):
     """Returns whether the report in this folder has the evidence of the bug."""
-    files = [report / "events.txt", *report.glob("logs/*")]
+    files = [report / "report.txt", report / "events.txt", *report.glob("logs/*")]
     text = "".join(one.read_text(errors="replace") for one in files if one.exists())
     if "evidence" in bug:
         return re.search(bug["evidence"], text) is not None

@@ -109,6 +109,7 @@ EnumNames<AdminAction> names_of(AdminAction) {
        {reassign, "reassign"},
        {alter_config, "alter_config"},
        {preferred_leader, "preferred_leader"},
+       {move_coordinator, "move_coordinator"},
        {change_voters, "change_voters"},
        {recreate_topic, "recreate_topic"},
        {change_access, "change_access"},

@@ -119,8 +119,9 @@ enum class AdminAction : std::uint8_t {
   alter_config,  // Changes the segment size and min.insync.replicas of a scenario topic.
   /// Makes a partition's first replica the leader again, if that replica is in sync.
   preferred_leader,
-  change_voters,   // Removes a voter from the quorum, or adds a former voter again.
-  recreate_topic,  // Deletes a scenario topic and creates it again under the same name.
+  move_coordinator,  // Like `reassign`, for a partition of an internal topic.
+  change_voters,     // Removes a voter from the quorum, or adds a former voter again.
+  recreate_topic,    // Deletes a scenario topic and creates it again under the same name.
   /// Grants or revokes a user's password, certificate or ACL, or gives a server a new certificate.
   change_access,
   try_access,  // Sends a request as a user who may or may not have the required right.

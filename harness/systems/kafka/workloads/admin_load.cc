@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include <map>
 #include "broker/client/admin/admin.h"
 #include "broker/protocol/messages/elect_leaders.h"
 #include "harness/run/client_pause.h"
@@ -116,6 +117,7 @@ class AdminLoad {
       case AdminAction::alter_config: return alter_config();
       case AdminAction::preferred_leader:
         return topics_.elect_leader(sample_partition(), protocol::ElectionType::preferred);
+      case AdminAction::move_coordinator: return move_coordinator();
       case AdminAction::change_voters: return change_voters();
       case AdminAction::recreate_topic: return topics_.recreate_topic(sample_partition().topic);
       case AdminAction::test_classic_group: return test(name_of(action), test_classic_group);
@@ -202,18 +204,38 @@ class AdminLoad {
     return topics_.alter_config(topic, changes);
   }
 
-  // Moves a partition to randomly chosen brokers, and keeps its number of replicas.
   Outcome reassign() {
     const TopicPartition partition = sample_partition();
+    const auto topic = std::find_if(state_.spec.topics.begin(), state_.spec.topics.end(),
+                                    [&](const Topic& one) { return one.name == partition.topic; });
+    return move(partition, static_cast<std::size_t>(replication_of(state_.scenario, *topic)));
+  }
+
+  // A move that is under way lists both the old and the new replicas, so each topic keeps the
+  // lowest number that was seen.
+  Outcome move_coordinator() {
+    const client::Metadata told = TRY(admin_.cluster().describe(std::nullopt, deadline()));
+    std::vector<TopicPartition> partitions;
+    for (const auto& [name, topic] : told.topics) {
+      if (!topic.is_internal) continue;
+      for (const auto& [index, partition] : topic.partitions) {
+        partitions.push_back({name, index});
+        std::size_t& count = replica_counts_.try_emplace(name, SIZE_MAX).first->second;
+        count = std::min(count, partition.replicas.size());
+      }
+    }
+    if (partitions.empty()) return Error(Errc::not_found, "the cluster has no internal topic");
+    const TopicPartition partition = actions_.pick(std::span<const TopicPartition>(partitions));
+    return move(partition, replica_counts_.at(partition.topic));
+  }
+
+  // Moves a partition to `wanted` randomly chosen brokers.
+  Outcome move(const TopicPartition& partition, std::size_t wanted) {
     std::vector<std::int32_t> brokers;
     for (const std::string& name : broker_names(state_.scenario))
       brokers.push_back(state_.id_of(name));
-    const auto topic = std::find_if(state_.spec.topics.begin(), state_.spec.topics.end(),
-                                    [&](const Topic& one) { return one.name == partition.topic; });
-    const auto wanted = static_cast<std::size_t>(replication_of(state_.scenario, *topic));
-
     std::vector<std::int32_t> replicas;
-    while (replicas.size() < wanted) {
+    while (replicas.size() < wanted && !brokers.empty()) {
       const std::size_t next = actions_.below(brokers.size());
       replicas.push_back(brokers[next]);
       brokers.erase(brokers.begin() + static_cast<std::ptrdiff_t>(next));
@@ -268,6 +290,7 @@ class AdminLoad {
   TopicAdmin topics_;
   client::Admin& admin_;
   AccessLoad access_;
+  std::map<std::string, std::size_t> replica_counts_;  // Of the internal topics.
 };
 
 }  // namespace

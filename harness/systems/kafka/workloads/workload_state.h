@@ -60,7 +60,7 @@ class WorkloadState {
   /// Like cluster_config(), but for a workload client. The scenario's `like` setting selects the
   /// client's behaviour.
   virtual client::ClusterConfig application_config(const std::string& client_id,
-                                                   Duration request_timeout) const {
+                                                   Duration request_timeout) {
     return cluster_config(client_id, request_timeout);
   }
   /// Returns false if the brokers are known not to have the request.

@@ -1,4 +1,5 @@
 
+#include "bare_run.h"
 #include "catch2.h"
 #include "harness/run/run.h"
 #include "harness/scenario/sampling.h"
@@ -45,6 +46,33 @@ TEST_CASE(
                             "pipeline[0].protocols=['" + protocol + "']",
                             "pipeline[0].versions=[" + version + "]"}),
              Catch::Matchers::Equals(""));
+}
+
+TEST_CASE("groups: they lose nothing while an operator moves their coordinators") {
+  const RunResult result = run_scenario(
+      groups_with({"cluster.brokers=4", "liveness={}", "checks={}",
+                   "admin=[{ name = 'mover', every = '100ms', actions = ['move_coordinator'] }]"}),
+      1);
+  CHECK(result.findings.empty());
+  CHECK(result.omissions.empty());
+}
+
+TEST_CASE("groups: an error that the Java client would not retry is a finding") {
+  using protocol::ApiKey;
+  using protocol::ErrorCode;
+  sim::World world({});
+  BareRun bare(groups_with({}), 1, world);
+  const auto refuse = bare.state.application_config("copier-0", 1s).on_refusal;
+  refuse(ApiKey::txn_offset_commit, ErrorCode::request_timed_out);
+  refuse(ApiKey::end_txn, ErrorCode::concurrent_transactions);
+  refuse(ApiKey::heartbeat, ErrorCode::rebalance_in_progress);
+  refuse(ApiKey::consumer_group_heartbeat, ErrorCode::request_timed_out);
+  CHECK(bare.state.unexpected_errors.empty());
+
+  refuse(ApiKey::txn_offset_commit, ErrorCode::network_exception);
+  refuse(ApiKey::init_producer_id, ErrorCode::request_timed_out);
+  REQUIRE(bare.state.unexpected_errors.size() == 2);
+  CHECK(bare.state.unexpected_errors[0].what.starts_with("TxnOffsetCommit got NETWORK_EXCEPTION"));
 }
 
 TEST_CASE("groups: a pipeline that aborts everything has tested nothing") {
