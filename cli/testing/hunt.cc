@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "base/shell_quote.h"
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
 #include "cli/common/table.h"
@@ -355,7 +356,16 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
         run.cost.episodes == 0
             ? ""
             : harness::counted(static_cast<std::int64_t>(run.cost.episodes), "episode") + ", ",
-        run.rule.empty() ? without_finding : run.rule + ": " + run.sentence));
+        run.rule.empty() ? without_finding
+                         : run.rule + ": " + run.sentence.substr(0, run.sentence.find('\n'))));
+    if (run.rule.empty() || options.no_reports) return;
+    // Only the first run of a cause gets a report, and the profile alone cannot repeat the others.
+    const std::string file = fmt::format("{}/failed/{}.toml", folder, attempt.seed);
+    const Result<> saved = harness::save_attempt(file, attempt);
+    progress.say(saved ? fmt::format("         to repeat it: {} run {} --seed {} --allow-commands",
+                                     shell_quote(options.program.name), shell_quote(file),
+                                     attempt.seed)
+                       : saved.error().detail);
   };
 
   plan.on_cause = [&](harness::Cause& cause, const harness::Attempt& failure) -> Result<> {

@@ -123,24 +123,24 @@ Tally inherited_tally(const fs::path& folder, std::span<const harness::Scenario>
   return tally;
 }
 
+Result<> save_attempt(const fs::path& file, const Attempt& attempt) {
+  return save_output(file,
+                     fmt::format("# seed {}\n{}", attempt.seed, write_scenario(attempt.scenario)));
+}
+
 Result<> report_cause(const fs::path& folder, const std::string& program, Cause& cause,
                       const Attempt& failure, harness::InvestigateOptions why) {
   cause.folder =
       fmt::format("{}-{:08x}", cause.rule, hash_text(cause.symptoms.front(), failure.seed) >> 32);
   const std::string artifact = (folder / cause.folder).string();
-  const auto save_scenario = [&] {
-    return harness::save_output(
-        artifact + "/scenario.toml",
-        fmt::format("# seed {}\n{}", failure.seed, harness::write_scenario(failure.scenario)));
-  };
-  if (cause.rule == endless_run) return save_scenario();
+  if (cause.rule == endless_run) return save_attempt(artifact + "/scenario.toml", failure);
 
   const Failure found{
       .scenario = failure.scenario, .seed = failure.seed, .rule = cause.rule, .program = program};
   // Save the original failure first, because the hunt may be killed during shrinking. A report
   // takes two more runs, which is too much for that if they have episodes.
   if (has_episodes(failure.scenario)) {
-    TRY(save_scenario());
+    TRY(save_attempt(artifact + "/scenario.toml", failure));
     why.must_fail = false;
   } else {
     TRY(investigate(found, {.out = artifact, .must_fail = false}));

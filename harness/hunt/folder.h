@@ -12,6 +12,9 @@
 
 namespace faultline::harness {
 
+/// Writes the scenario, with the seed in a comment. Errors: as save_output().
+Result<> save_attempt(const std::filesystem::path& file, const Attempt& attempt);
+
 /// Shrinks and explains `failure` within the limits of the options in `why`. Writes the artifact
 /// and records its location in `cause`. `program` appears in the command that reproduces the
 /// failure.

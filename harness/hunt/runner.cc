@@ -71,6 +71,19 @@ harness::RunOptions watched(Coverage& coverage) {
   return options;
 }
 
+// Somebody else's server may have several bugs at once, and most of them end in no-progress. Runs
+// of episodes are few, so each profile gets reports of its own.
+std::string symptom_of(const checkers::Finding& finding, const Scenario& scenario) {
+  const bool is_general = finding.anomaly == checkers::anomaly::unexpected_error ||
+                          finding.anomaly == checkers::anomaly::server_error ||
+                          finding.anomaly == checkers::anomaly::bound_exceeded ||
+                          finding.anomaly == checkers::anomaly::wrong_response ||
+                          finding.anomaly == checkers::anomaly::never_happened;
+  const std::string symptom =
+      is_general ? finding.anomaly + ": " + finding.variant : finding.anomaly;
+  return has_episodes(scenario) ? symptom + " in " + scenario.name : symptom;
+}
+
 std::string result_of(const harness::RunResult& result, const Coverage& coverage,
                       RunCost cost = {}) {
   HuntOutcome outcome;
@@ -95,11 +108,7 @@ std::string result_of(const harness::RunResult& result, const Coverage& coverage
       outcome.rule = finding.anomaly;
       outcome.sentence = to_text(finding.sentence, result.history.names);
     }
-    const bool is_general = finding.anomaly == checkers::anomaly::unexpected_error ||
-                            finding.anomaly == checkers::anomaly::bound_exceeded ||
-                            finding.anomaly == checkers::anomaly::wrong_response ||
-                            finding.anomaly == checkers::anomaly::never_happened;
-    std::string symptom = is_general ? finding.anomaly + ": " + finding.variant : finding.anomaly;
+    std::string symptom = symptom_of(finding, result.sampled);
     if (std::ranges::count(outcome.symptoms, symptom) == 0)
       outcome.symptoms.push_back(std::move(symptom));
   }

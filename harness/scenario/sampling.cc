@@ -121,6 +121,10 @@ class FaultSampler {
       const auto& first = draw(is_restart ? restarts : others, random);
       add_to_episode(turn, moment, first);
       Families seconds = others;
+      // A restart that waits for a probe of its own can hit the recovery from the first one.
+      for (const auto& one : restarts) {
+        if (is_restart && !one.second.when.empty()) seconds.push_back(one);
+      }
       std::erase(seconds, first);
       if (!seconds.empty() && random.chance(second_fault))
         add_to_episode(turn, moment, draw(seconds, random));

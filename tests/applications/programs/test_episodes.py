@@ -119,6 +119,13 @@ def test_restarts_are_rationed(share, low, high):
     assert low <= seed["server_starts"] - 1 <= high
 
 
+def test_a_restart_that_waits_for_a_probe_can_follow_another():
+    kills = 'chaos.kill.restart_after = "1ms"\nchaos.power_loss = { when = "add", node = "actor" }'
+    head = f'duration = "10s"\nepisodes = {{ length = "1s", restarts = 1 }}\n{kills}'
+    (seed,) = run(0, scenario(head), "--json").json["seeds"]
+    assert seed["server_starts"] - 1 > seed["episodes"]
+
+
 def test_the_workload_ends_with_the_episode_that_fails():
     faults = [f'{{ turn = {turn}, at = "0s", kind = "clock_step" }}' for turn in (1, 2, 9)]
     faults.append('{ turn = 5, at = "0s", kind = "late_thread", thread = "worker-" }')
@@ -133,6 +140,8 @@ def test_a_hunt_prints_a_finding_at_once_and_cuts_it_to_its_episode():
     hunt = faultline("hunt", "--focus", profile, *options, status=1)
     episodes = int(re.search(r"(\d+) episodes, server-exited: store-0", hunt.stderr)[1])
     assert episodes > 2
+    words = re.search(r"to repeat it: \S+ run (.*)", hunt.stderr)[1].split()
+    assert run(LIVENESS, *words, "--json").json["seeds"][0]["episodes"] == episodes
     (shrunk,) = pathlib.Path("hunt").glob("*/scenario.toml")
     assert shrunk.read_text().count("[[fault]]") == 1
     assert 'thread = "worker-"' in shrunk.read_text()
@@ -140,6 +149,14 @@ def test_a_hunt_prints_a_finding_at_once_and_cuts_it_to_its_episode():
         "matches the report"
         in run(LIVENESS, shrunk.with_name("report.html"), "--allow-commands").text
     )
+
+
+def test_each_profile_gets_a_report_of_its_own():
+    chaos = 'chaos.late_thread = { thread = "worker-", latency = "1s" }'
+    first = pathlib.Path(scenario(f'episodes.length = "1s"\n{chaos}'))
+    pathlib.Path("other.toml").write_text(first.read_text())
+    words = "--focus", first, "--focus", "other.toml", "--runs=2", "--no-reports"
+    assert "2 findings" in faultline("hunt", *words, status=1).text
 
 
 @pytest.mark.parametrize(
