@@ -4,6 +4,8 @@
     python3 client.py HOST,HOST,... consume    receives from a durable consumer, and acknowledges
     python3 client.py HOST,HOST,... finish     drains that consumer, and reads each replica
 
+A host after `finish` is one whose files were damaged. NATS may leave its replica to an operator.
+
 The checker "total-queue" demands that the consumer delivers each acknowledged message. It takes
 `enqueue`, `dequeue` and `drain`. The checker "log" compares the replicas by the sequence numbers of
 their messages. It takes `send`, `assign` and `poll`. So a publisher prints each message for both.
@@ -21,7 +23,9 @@ import uuid
 HOSTS = sys.argv[1].split(",")
 STREAM = {"name": "orders", "subjects": ["orders"], "num_replicas": 3, "storage": "file"}
 CONSUMER = {"durable_name": "billing", "ack_policy": "explicit", "ack_wait": 2 * 10**9}
+DAMAGED = sys.argv[3:]
 NO_CONSUMER, NO_MESSAGE, NO_STREAM = 10014, 10037, 10059
+LEFT_OUT = -1
 ERRORS = (OSError, ValueError)
 
 
@@ -32,28 +36,31 @@ class Refused(ConnectionError):
 
 
 class Connection:
-    """A connection is not used after a timeout, so a late response is never taken for that of
-    another request."""
+    """Each request has a subscription of its own, as in NATS's libraries. A new leader may
+    acknowledge an old message again, and that must not count for another request."""
 
     def __init__(self):
         self.socket = socket.create_connection((random.choice(HOSTS), 4222), timeout=2)
         self.lines = self.socket.makefile("rb")
         self.inbox = uuid.uuid4().hex
-        self.socket.sendall(
-            b'CONNECT {"verbose":false,"headers":true,"no_responders":true}\r\n'
-            + f"SUB {self.inbox} 1\r\n".encode()
-        )
+        self.requests = 0
+        self.socket.sendall(b'CONNECT {"verbose":false,"headers":true,"no_responders":true}\r\n')
 
     def request(self, subject, body=""):
         """Returns: the body of the response, and the subject for a reply to it. The body is None
         if a pull has expired."""
-        self.socket.sendall(f"PUB {subject} {self.inbox} {len(body)}\r\n{body}\r\n".encode())
+        number = self.requests = self.requests + 1
+        inbox = f"{self.inbox}.{number}"
+        commands = f"SUB {inbox} {number}\r\nUNSUB {number} 1\r\n"
+        self.socket.sendall(f"{commands}PUB {subject} {inbox} {len(body)}\r\n{body}\r\n".encode())
         while line := self.lines.readline().decode():
             if line.startswith("PING"):
                 self.socket.sendall(b"PONG\r\n")
             if line.startswith(("MSG", "HMSG")):
                 words = line.split()
                 text = self.lines.read(int(words[-1]) + 2).decode(errors="replace")[:-2]
+                if int(words[2]) != number:
+                    continue
                 if words[0] == "MSG":
                     return text, words[3]
                 if text.startswith("NATS/1.0 408"):
@@ -155,6 +162,9 @@ def read_replica(server, host):
         leader = info.get("cluster", {}).get("leader")
         if leader == host:
             return info["state"]["last_seq"]
+        replicas = info.get("cluster", {}).get("replicas", ())
+        if host in DAMAGED and any(one["name"] == host and not one["current"] for one in replicas):
+            raise Refused({"description": f"{host} is not current", "err_code": LEFT_OUT})
         if leader:
             server.api("STREAM.LEADER.STEPDOWN.orders")
         raise ConnectionError(f"{host} does not lead yet")
@@ -180,8 +190,11 @@ def finish():
         for kind in ("invoke", "ok"):
             tell(kind, "assign", ["orders"], process=host, **{"seek-to-beginning?": True})
         tell("invoke", "poll", [["poll"]], process=host)
-        records = retry(lambda server: read_replica(server, host), missing=(NO_STREAM,))
-        tell("ok", "poll", [["poll", {"orders": records or []}]], process=host)
+        records = retry(lambda server: read_replica(server, host), missing=(NO_STREAM, LEFT_OUT))
+        if records is None and host in DAMAGED:
+            tell("fail", "poll", [["poll"]], process=host)
+        else:
+            tell("ok", "poll", [["poll", {"orders": records or []}]], process=host)
 
 
 {"publish": publish, "consume": consume, "finish": finish}[sys.argv[2]]()
