@@ -18,8 +18,11 @@
 namespace faultline {
 namespace {
 
-// The largest read that runs on the reactor's thread, where it blocks all other fibers.
+// The most that the reactor's thread reads in one step, which blocks all other fibers.
 constexpr std::size_t largest_immediate_read = 256 * 1024;
+// Cached reads up to this size stay on that thread, in several steps. Their checksum and their copy
+// into a socket then find the bytes in its processor's cache (decision 59).
+constexpr std::size_t largest_cached_read = 4 << 20;
 // The largest write that runs on the reactor's thread. Such a write takes a few microseconds, less
 // than a round trip to another thread.
 constexpr std::size_t largest_immediate_write = 16 * 1024;
@@ -40,7 +43,9 @@ enum class Progress { complete, would_block };
 /// (preadv2(2), BUGS).
 Progress read_cached(int descriptor, std::uint64_t offset, Buffer& buffer, std::size_t& filled) {
   while (filled < buffer.size()) {
-    const iovec vector{buffer.data() + filled, buffer.size() - filled};
+    if (filled >= largest_immediate_read) maybe_yield();
+    const iovec vector{buffer.data() + filled,
+                       std::min(buffer.size() - filled, largest_immediate_read)};
     const ssize_t count =
         preadv2(descriptor, &vector, 1, static_cast<off_t>(offset + filled), RWF_NOWAIT);
     // If the cause was an error, the blocking read will get the same error and report it.
@@ -126,7 +131,7 @@ Result<Slice> RealFile::read_at(std::uint64_t offset, std::size_t count, Time de
 
   Buffer buffer(count);
   std::size_t filled = 0;
-  if (buffer.size() <= largest_immediate_read &&
+  if (buffer.size() <= largest_cached_read &&
       read_cached(descriptor_->number(), offset, buffer, filled) == Progress::complete) {
     return finish(std::move(buffer), filled);
   }

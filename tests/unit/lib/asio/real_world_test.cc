@@ -1,5 +1,6 @@
 // Tests how the real world starts and stops, and the features that only it has, such as signals and
 // system limits.
+#include <fcntl.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -236,6 +237,26 @@ TEST_CASE(
         CHECK(as_text(file->read_at(0, 100, no_deadline).value()) == "small");
       }
     });
+  });
+}
+
+TEST_CASE("real world: a large read is whole, however much of it is in the page cache") {
+  const TemporaryDirectory directory;
+  open_world(IoBackend::epoll, directory.path)->run([&](Env& env) {
+    std::string text;
+    while (text.size() < 6 << 20) text += std::to_string(text.size());
+    const Slice content = Slice::copy_of(text);
+    const std::unique_ptr<File> file = env.disk.open("f", OpenMode::create, no_deadline).value();
+    REQUIRE(file->write_at(0, std::span<const Slice>(&content, 1), no_deadline).has_value());
+    REQUIRE(file->sync(no_deadline).has_value());
+
+    const int other = ::open((directory.path + "/f").c_str(), O_RDONLY);
+    for (const off_t cached : {6 << 20, 2 << 20, 0}) {
+      CHECK(::posix_fadvise(other, cached, 0, POSIX_FADV_DONTNEED) == 0);
+      const Slice read = file->read_at(7, 3 << 20, no_deadline).value();
+      CHECK((as_text(read) == std::string_view(text).substr(7, 3 << 20)));
+    }
+    ::close(other);
   });
 }
 
