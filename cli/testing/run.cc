@@ -17,6 +17,7 @@
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
 #include "cli/testing/consent.h"
+#include "cli/testing/explained_seed.h"
 #include "cli/testing/failure_input.h"
 #include "cli/testing/real_runs.h"
 #include "cli/testing/run_output.h"
@@ -52,7 +53,7 @@ struct RunTotals {
   harness::Campaign campaign;
   double seconds = 0;
   bool interrupted = false;
-  std::map<std::uint64_t, RealSeed> real_seeds{};
+  std::map<std::uint64_t, ExplainedSeed> explained{};
 };
 
 std::FILE* stream_for_people(const RunOptions& options) { return options.json ? stderr : stdout; }
@@ -115,21 +116,28 @@ void save_run_history(const RunOptions& options, const harness::RunResult& resul
   if (!saved) fmt::print(stderr, "no history: {}\n", saved.error().detail);
 }
 
+// Returns whether a failure would be run again only for its chain, at the cost of its programs.
+bool is_explained_at_once(const RunOptions& options, const RunInput& input) {
+  return options.no_shrink && options.out.empty() && !options.twice && input.seeds.size() == 1 &&
+         input.failure.hash.empty() && topology_of(input.failure.scenario).has_server_programs;
+}
+
 // Runs one seed in a worker, and returns the response for its parent.
 std::string run_seed(const RunOptions& options, const RunInput& input, std::uint64_t seed) {
   const harness::Scenario& scenario = input.failure.scenario;
+  const auto save = [&](const harness::RunResult& result) { save_run_history(options, result); };
   if (options.real) {
     harness::Failure failure = input.failure;
     failure.seed = seed;
     failure.command = command_for(options, input.file, seed);
-    return run_real_seed(
-        failure, watching(options),
-        options.out.empty() ? "" : artifact_folder(options, scenario, seed),
-        [&](const harness::RunResult& result) { save_run_history(options, result); });
+    return run_real_seed(failure, watching(options),
+                         options.out.empty() ? "" : artifact_folder(options, scenario, seed), save);
   }
+  if (is_explained_at_once(options, input))
+    return run_and_explain(scenario, seed, watching(options), save);
 
   const harness::RunResult result = harness::run_scenario(scenario, seed, watching(options));
-  save_run_history(options, result);
+  save(result);
   harness::SeedReport report = harness::report_of(result);
   if (options.twice) report.divergence = divergence_of(scenario, seed, report.hash);
   return harness::to_json(report);
@@ -138,8 +146,9 @@ std::string run_seed(const RunOptions& options, const RunInput& input, std::uint
 // Returns the failure of the displayed seed, after a few seconds of shrinking and explaining. With
 // --shrink, the failure is shrunk as far as possible. With --out, its artifact is written.
 harness::Failure failure_to_show(const RunOptions& options, const RunInput& input,
-                                 const harness::SeedReport& report, bool interrupted) {
+                                 const harness::SeedReport& report, const RunTotals& totals) {
   using enum harness::InvestigateOptions::Shrinking;
+  const bool interrupted = totals.interrupted;
   harness::Failure failure = input.failure;
   if (report.seed != failure.seed)
     failure = {.scenario = failure.scenario,
@@ -149,6 +158,10 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
   failure.command = command_for(options, input.file, report.seed);
   if (!failure.hash.empty()) failure.recorded_hash = report.hash;
   if (!report.divergence.empty()) failure.rule = harness::failure::not_deterministic;
+  if (const auto first = totals.explained.find(report.seed); first != totals.explained.end()) {
+    failure.explanation = first->second.explanation;
+    failure.rule = failure.explanation.rule;
+  }
 
   // SIGKILL comes from the user, or from the kernel when memory runs out. In both cases, make only
   // the runs that the artifact needs.
@@ -290,8 +303,9 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
   harness::Campaign& campaign = totals.campaign;
   Progress progress(input.seeds.size());
   const auto take = [&](std::uint64_t seed, const std::string& response) {
-    if (!options.real) return campaign.add(harness::seed_report_from_json(response));
-    campaign.add((totals.real_seeds[seed] = real_seed_from(response)).report);
+    if (!options.real && !is_explained_at_once(options, input))
+      return campaign.add(harness::seed_report_from_json(response));
+    campaign.add((totals.explained[seed] = explained_seed_from(response)).report);
   };
 
   // Real runs take turns, because each would slow the other's servers down.
@@ -375,9 +389,9 @@ void add_real_run(const RunOptions& options, const RunInput& input, const RunTot
                   RunOutput& output, nlohmann::ordered_json& json) {
   const harness::SeedReport* shown = totals.campaign.seed_to_show();
   const std::uint64_t seed = shown != nullptr ? shown->seed : input.seeds.first;
-  const auto real = totals.real_seeds.find(seed);
+  const auto real = totals.explained.find(seed);
   harness::Failure failure{.scenario = input.failure.scenario, .seed = seed};
-  if (real != totals.real_seeds.end()) failure.explanation = real->second.explanation;
+  if (real != totals.explained.end()) failure.explanation = real->second.explanation;
   failure.rule = failure.explanation.rule;
   if (shown != nullptr) {
     output.show(totals.campaign, *shown, failure);
@@ -386,7 +400,7 @@ void add_real_run(const RunOptions& options, const RunInput& input, const RunTot
   }
   if (options.json && !failure.explanation.chain.empty())
     json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
-  if (real == totals.real_seeds.end()) return;
+  if (real == totals.explained.end()) return;
 
   const std::string page = artifact_folder(options, failure.scenario, seed) + "/report.html";
   if (!real->second.write_error.empty()) {
@@ -443,7 +457,7 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   if (shown == nullptr || !(asked || is_failure(campaign.exit_code()))) return output;
 
   const auto began = std::chrono::steady_clock::now();
-  const harness::Failure failure = failure_to_show(options, input, *shown, totals.interrupted);
+  const harness::Failure failure = failure_to_show(options, input, *shown, totals);
   output.show(campaign, *shown, failure);
   output.command = command_for_terminal(options, input, shown->seed);
   if (!failure.shrunk && failure.recorded_hash && shown->crash.empty()) {

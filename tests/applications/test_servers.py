@@ -132,8 +132,8 @@ class Servers(InFolder):
         real = command(
             0, ["sh", "-c", f"cat /proc/sys/kernel/random/uuid; exec {' '.join(SERVER)}"]
         )
-        self.assertIn("diverged", self.journal(1, *real))
-        self.assertNotIn("diverged", self.journal(1))
+        self.assertIn("diverged", self.journal(1, *real, "--seeds=2"))
+        self.assertNotIn("diverged", self.journal(1, "--seeds=2"))
 
     @pytest.mark.nightly(every=3)
     def test_a_client_that_prints_no_history_tests_nothing(self):

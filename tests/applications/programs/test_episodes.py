@@ -65,6 +65,13 @@ def test_a_late_thread_loses_a_race_and_the_report_names_it(thread):
     assert "not-deterministic" not in text
 
 
+def test_a_failure_that_is_not_shrunk_is_explained_from_its_first_run():
+    file = late('thread = "worker-"')
+    once, again = (run(LIVENESS, file, "--json", *more).json for more in ([], ["--out=out"]))
+    assert "reproduced" not in once and again["reproduced"]
+    assert once["why"]["explanation"] == again["why"]["explanation"]
+
+
 def test_only_the_named_threads_are_late():
     assert "1 late_thread" in run(0, late('thread = "timer-a"')).text
 
