@@ -368,6 +368,10 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
                        : saved.error().detail);
   };
 
+  plan.on_given_up = [&](const harness::Scenario& profile, const std::string& refusal) {
+    progress.say(fmt::format("{} gets no more runs: {}", profile.name, refusal));
+  };
+
   plan.on_cause = [&](harness::Cause& cause, const harness::Attempt& failure) -> Result<> {
     progress.say(fmt::format("found {} after {} runs and {:.1f} s", cause.rule, cause.first_run,
                              cause.first_seconds));

@@ -20,6 +20,9 @@ constexpr std::uint64_t runs_per_job = 16;
 constexpr double long_run_seconds = 5;
 constexpr std::uint64_t long_runs_per_job = 3;
 constexpr std::uint64_t futures_per_job = 2;
+// One refused run is not enough to give a profile up, because the swarm may leave the refused
+// client out of the next.
+constexpr std::uint64_t refusals_max = 3;
 // Below this size, a corpus contains only common states that every run reaches.
 constexpr std::size_t mature_corpus_size = 16;
 // A rough estimate of a run's events per simulated second.
@@ -36,14 +39,19 @@ struct Profile {
   std::vector<std::string> probes{};  // The probes that this profile has reached.
   std::uint64_t planned = 0;
   std::uint64_t finished = 0;
+  std::uint64_t refused = 0;
   std::uint64_t events = 0;
   RunCost cost{};
   const bool has_programs = topology_of(*scenario).has_server_programs;
 
+  bool is_given_up() const {
+    return has_programs && refused >= refusals_max && refused == finished;
+  }
+
   /// Until the cost of a program is known, each job gets one run.
   std::uint64_t runs_per_round() const {
     if (!has_programs) return runs_per_job;
-    if (finished == 0) return 1;
+    if (finished == refused) return 1;
     const double seconds = cost.set_up_seconds + cost.other_seconds;
     return seconds < long_run_seconds * static_cast<double>(finished) ? runs_per_job
                                                                       : long_runs_per_job;
@@ -114,13 +122,17 @@ class Hunt {
   Duration elapsed() const { return std::chrono::steady_clock::now() - began_; }
   double seconds() const { return std::chrono::duration<double>(elapsed()).count(); }
   bool has_enough() const {
-    return tally_.runs >= options_.runs_max || (options_.until_first && !tally_.causes.empty());
+    return tally_.runs >= options_.runs_max || (options_.until_first && !tally_.causes.empty()) ||
+           std::ranges::all_of(profiles_, &Profile::is_given_up);
   }
   bool is_over() const { return has_enough() || elapsed() >= options_.budget || options_.stop(); }
   std::uint64_t round_size(std::uint64_t per_job) const {
     return std::min(per_job * runner_.jobs, options_.runs_max - tally_.runs);
   }
-  Profile& next_profile() { return *std::ranges::min_element(profiles_, {}, &Profile::work); }
+  Profile& next_profile() {
+    return *std::ranges::min_element(
+        profiles_, {}, [](const Profile& one) { return std::pair(one.is_given_up(), one.work()); });
+  }
   // Seeds have 40 bits, so they are easy to type and every JSON reader represents them exactly.
   std::uint64_t next_seed() { return random_.next() >> 24; }
 
@@ -203,6 +215,8 @@ class Hunt {
     tally_.simulated_seconds += std::chrono::duration<double>(Duration(run.simulated_ns)).count();
 
     ++profile.finished;
+    if (!run.refusal.empty() && ++profile.refused == refusals_max && profile.is_given_up())
+      options_.on_given_up(*profile.scenario, run.refusal);
     profile.cost += run.cost;
     profile.events += run.events > 0 ? run.events : profile.guess();
     for (const std::string& probe : run.probes) {

@@ -46,6 +46,10 @@ struct Options {
   /// Called as soon as a run has ended that has episodes or has taken seconds, in any order.
   std::function<void(const Attempt& attempt, const HuntOutcome& run)> on_long_run =
       [](const Attempt&, const HuntOutcome&) {};
+  /// Called when a profile gets no more runs, because its servers have refused each one so far. The
+  /// hunt ends if no profile is left.
+  std::function<void(const Scenario& profile, const std::string& refusal)> on_given_up =
+      [](const Scenario&, const std::string&) {};
   /// The hunt calls this after each round, and stops if it returns an error.
   std::function<Result<>(const Tally& tally)> on_progress = [](const Tally&) { return Result<>(); };
   /// Called several times a second. Returns whether to end the hunt now.

@@ -22,8 +22,8 @@ namespace faultline::harness {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RunCost, set_up_seconds, other_seconds, servers, restarts,
                                    episodes)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, cost, probes, events, simulated_ns, vacuous, impact,
-                                   statistics, symptoms, rule, sentence)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, cost, probes, events, simulated_ns, vacuous,
+                                   refusal, impact, statistics, symptoms, rule, sentence)
 
 namespace {
 
@@ -99,6 +99,7 @@ std::string result_of(const harness::RunResult& result, const Coverage& coverage
   outcome.events = result.events;
   outcome.simulated_ns = result.simulated.count();
   outcome.vacuous = result.outcome == harness::RunResult::Outcome::vacuous;
+  outcome.refusal = result.refusal;
   outcome.impact = result.log.impact;
   outcome.statistics = statistics_of(report_of(result), std::nullopt);
 

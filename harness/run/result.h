@@ -106,6 +106,8 @@ struct RunResult {
   std::vector<Exemption> exemptions;
   std::vector<Omission> omissions;           // The harness adds those of faults.
   std::vector<checkers::Examined> examined;  // The counts of how often the rules were applied.
+  /// Why the workload never began, if the servers have refused something that the scenario needs.
+  std::string refusal;
   /// The service metrics. If check() leaves them empty, the harness computes them from
   /// `operations`.
   std::optional<checkers::Service> service;

@@ -306,6 +306,7 @@ void collect_findings(RunState& state, const Evidence& evidence) {
   };
   if (!state.set_up_refusal.empty()) {
     too_little(state.set_up_refusal);
+    result.refusal = state.set_up_refusal;
     result.omissions.push_back({"the workload never began", state.set_up_refusal});
   }
   if (evidence.set_up) report_omissions(state);

@@ -203,6 +203,17 @@ def test_cluster_says_what_it_leaves_out_and_what_it_cannot_run():
     assert "needs a [cluster.program]" in run(2, "kip-101", "--cluster", "s.toml").stderr
 
 
+def test_a_hunt_gives_up_a_profile_that_the_brokers_refuse():
+    broker = saved(cluster(options="--set max.partitions=2"), "other.toml")
+    refused = saved(CLIENTS.replace('"orders"', '"orders", partitions = 3') + KILL, "large.toml")
+    words = "hunt", "--cluster", broker, "--jobs=1", "--runs=8", "--json", "--focus", refused
+    alone = faultline(*words, status=1)
+    assert "large gets no more runs: the cluster refuses to create orders" in alone.stderr
+    assert alone.json["runs"] == 3
+    both = faultline(*words, "--focus", saved(CLIENTS + KILL), status=0)
+    assert (both.json["runs"], both.json["vacuous"]) == (8, 3)
+
+
 # --- conformance ---
 
 
