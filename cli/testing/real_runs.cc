@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "cli/testing/explained_seed.h"
+#include <nlohmann/json.hpp>
+
 #include "cli/testing/failure_input.h"
 #include "harness/real/fit.h"
 #include "harness/real/own_servers.h"
 #include "harness/report/real_run.h"
+#include "reports/json_text.h"
 #include "runtime/asio/real_world.h"
 
 namespace faultline::cli {
@@ -37,8 +39,9 @@ std::string run_real_seed(const harness::Failure& failure, harness::RunOptions w
   if (failure.scenario.real->runs_nodes) watching.deploy = harness::deploy_own_servers;
   const harness::RealRun run = harness::run_on_real_servers(failure, watching, folder);
   on_result(run.result);
-  return explained_seed_text(run.result, run.summary,
-                             run.written ? "" : run.written.error().detail);
+  return reports::json_text(nlohmann::ordered_json::array(
+      {harness::to_json(harness::report_of(run.result)), reports::summary_json(run.summary),
+       run.written ? "" : run.written.error().detail}));
 }
 
 ExitCode serve_node(const ServeOptions& options) {
@@ -54,6 +57,12 @@ ExitCode serve_node(const ServeOptions& options) {
            : read.error();
   if (!served) fmt::print(stderr, "{}\n", to_string(served.error()));
   return served ? ExitCode::ok : ExitCode::internal;
+}
+
+RealSeed real_seed_from(const std::string& text) {
+  const auto parts = nlohmann::ordered_json::parse(text).get<std::vector<std::string>>();
+  return {harness::seed_report_from_json(parts[0]),
+          reports::read_summary(parts[1]).value().explanation, parts[2]};
 }
 
 }  // namespace faultline::cli

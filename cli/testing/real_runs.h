@@ -6,7 +6,7 @@
 #include <string>
 
 #include "cli/testing/test_program.h"
-#include "harness/run/run.h"
+#include "harness/campaign/seed_report.h"
 #include "harness/why/investigate.h"
 #include "reports/exit_code.h"
 
@@ -17,11 +17,19 @@ namespace faultline::cli {
 Result<> make_real(harness::Failure& failure, const std::string& file,
                    const harness::RealSite& site, bool skips_unsupported);
 
+/// What a worker says about one seed.
+struct RealSeed {
+  harness::SeedReport report;
+  reports::Explanation explanation;
+  std::string write_error;  // Empty if the artifact was written, or none was asked for.
+};
+
 /// Runs the seed in this process, and writes its artifact unless `folder` is empty. Returns: the
-/// text for explained_seed_from().
+/// text for real_seed_from().
 std::string run_real_seed(const harness::Failure& failure, harness::RunOptions watching,
                           const std::string& folder,
                           const std::function<void(const harness::RunResult&)>& on_result);
+RealSeed real_seed_from(const std::string& text);
 
 struct ServeOptions {
   TestProgram program;

@@ -17,9 +17,9 @@
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
 #include "cli/testing/consent.h"
-#include "cli/testing/explained_seed.h"
 #include "cli/testing/failure_input.h"
 #include "cli/testing/real_runs.h"
+#include "cli/testing/recorded_seed.h"
 #include "cli/testing/run_output.h"
 #include "cli/testing/scenario_input.h"
 #include "cli/testing/shrink.h"
@@ -53,7 +53,8 @@ struct RunTotals {
   harness::Campaign campaign;
   double seconds = 0;
   bool interrupted = false;
-  std::map<std::uint64_t, ExplainedSeed> explained{};
+  std::map<std::uint64_t, RealSeed> real_seeds{};
+  std::optional<harness::RunRecord> record{};  // See is_recorded_at_once().
 };
 
 std::FILE* stream_for_people(const RunOptions& options) { return options.json ? stderr : stdout; }
@@ -116,10 +117,10 @@ void save_run_history(const RunOptions& options, const harness::RunResult& resul
   if (!saved) fmt::print(stderr, "no history: {}\n", saved.error().detail);
 }
 
-// Returns whether a failure would be run again only for its chain, at the cost of its programs.
-bool is_explained_at_once(const RunOptions& options, const RunInput& input) {
-  return options.no_shrink && options.out.empty() && !options.twice && input.seeds.size() == 1 &&
-         input.failure.hash.empty() && topology_of(input.failure.scenario).has_server_programs;
+bool is_recorded_at_once(const RunOptions& options, const RunInput& input) {
+  return input.seeds.size() == 1 && !options.real && !options.twice &&
+         (options.no_shrink || !options.out.empty()) &&
+         topology_of(input.failure.scenario).has_server_programs;
 }
 
 // Runs one seed in a worker, and returns the response for its parent.
@@ -133,8 +134,8 @@ std::string run_seed(const RunOptions& options, const RunInput& input, std::uint
     return run_real_seed(failure, watching(options),
                          options.out.empty() ? "" : artifact_folder(options, scenario, seed), save);
   }
-  if (is_explained_at_once(options, input))
-    return run_and_explain(scenario, seed, watching(options), save);
+  if (is_recorded_at_once(options, input))
+    return run_recorded_seed(scenario, seed, watching(options), save);
 
   const harness::RunResult result = harness::run_scenario(scenario, seed, watching(options));
   save(result);
@@ -158,10 +159,6 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
   failure.command = command_for(options, input.file, report.seed);
   if (!failure.hash.empty()) failure.recorded_hash = report.hash;
   if (!report.divergence.empty()) failure.rule = harness::failure::not_deterministic;
-  if (const auto first = totals.explained.find(report.seed); first != totals.explained.end()) {
-    failure.explanation = first->second.explanation;
-    failure.rule = failure.explanation.rule;
-  }
 
   // SIGKILL comes from the user, or from the kernel when memory runs out. In both cases, make only
   // the runs that the artifact needs.
@@ -180,6 +177,8 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
 
   harness::InvestigateOptions how{.must_fail = false, .jobs = options.jobs, .branches = 5};
   if (!options.out.empty()) how.out = artifact_folder(options, scenario, report.seed);
+  // A report promises a replay, so its run is made again to see whether it diverges.
+  if (totals.record && options.out.empty()) how.record = &*totals.record;
   if (options.shrink && !interrupted) {
     how.shrinking = to_the_end;
     how.budget = 2s;
@@ -303,9 +302,13 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
   harness::Campaign& campaign = totals.campaign;
   Progress progress(input.seeds.size());
   const auto take = [&](std::uint64_t seed, const std::string& response) {
-    if (!options.real && !is_explained_at_once(options, input))
-      return campaign.add(harness::seed_report_from_json(response));
-    campaign.add((totals.explained[seed] = explained_seed_from(response)).report);
+    if (is_recorded_at_once(options, input)) {
+      RecordedSeed recorded = recorded_seed_from(response);
+      totals.record = std::move(recorded.record);
+      return campaign.add(std::move(recorded.report));
+    }
+    if (!options.real) return campaign.add(harness::seed_report_from_json(response));
+    campaign.add((totals.real_seeds[seed] = real_seed_from(response)).report);
   };
 
   // Real runs take turns, because each would slow the other's servers down.
@@ -389,9 +392,9 @@ void add_real_run(const RunOptions& options, const RunInput& input, const RunTot
                   RunOutput& output, nlohmann::ordered_json& json) {
   const harness::SeedReport* shown = totals.campaign.seed_to_show();
   const std::uint64_t seed = shown != nullptr ? shown->seed : input.seeds.first;
-  const auto real = totals.explained.find(seed);
+  const auto real = totals.real_seeds.find(seed);
   harness::Failure failure{.scenario = input.failure.scenario, .seed = seed};
-  if (real != totals.explained.end()) failure.explanation = real->second.explanation;
+  if (real != totals.real_seeds.end()) failure.explanation = real->second.explanation;
   failure.rule = failure.explanation.rule;
   if (shown != nullptr) {
     output.show(totals.campaign, *shown, failure);
@@ -400,7 +403,7 @@ void add_real_run(const RunOptions& options, const RunInput& input, const RunTot
   }
   if (options.json && !failure.explanation.chain.empty())
     json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
-  if (real == totals.explained.end()) return;
+  if (real == totals.real_seeds.end()) return;
 
   const std::string page = artifact_folder(options, failure.scenario, seed) + "/report.html";
   if (!real->second.write_error.empty()) {
@@ -417,15 +420,17 @@ void add_real_run(const RunOptions& options, const RunInput& input, const RunTot
 }
 
 // Only a report has the logs of servers that are programs, so their run gets one in any case.
-reports::Row report_of_valid_run(const RunOptions& options, const RunInput& input) {
+reports::Row report_of_valid_run(const RunOptions& options, const RunInput& input,
+                                 const RunTotals& totals) {
   if (!topology_of(input.failure.scenario).has_server_programs)
     return {"no report",
             "nothing was found; `report` writes one for any run, and --history its history"};
   harness::Failure failure = input.failure;
   failure.seed = input.seeds.first;
   const Result<harness::Failure> written = investigate_in_terminal(
-      failure,
-      {.out = artifact_folder(options, failure.scenario, failure.seed), .must_fail = false});
+      failure, {.out = artifact_folder(options, failure.scenario, failure.seed),
+                .must_fail = false,
+                .record = totals.record ? &*totals.record : nullptr});
   return written ? reports::Row{"report", written->written_to + "/report.html"}
                  : reports::Row{"no report", written.error().detail};
 }
@@ -453,7 +458,7 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   // artifact, or for shrinking.
   const bool asked = input.seeds.size() == 1 || !options.out.empty() || options.shrink;
   if (shown == nullptr && input.seeds.size() == 1 && !options.out.empty() && !totals.interrupted)
-    output.notes.push_back(report_of_valid_run(options, input));
+    output.notes.push_back(report_of_valid_run(options, input, totals));
   if (shown == nullptr || !(asked || is_failure(campaign.exit_code()))) return output;
 
   const auto began = std::chrono::steady_clock::now();

@@ -81,18 +81,19 @@ struct Recorded {
 
 // Records the failing run. If nothing fails, records it again with data loss forbidden. Both runs
 // have the same events, and differ only in what counts as a failure.
-Result<Recorded> record_failure(const Failure& failure) {
-  const auto record_of = [&](const Scenario& scenario) -> Result<Recorded> {
+Result<Recorded> record_failure(const Failure& failure, const RunRecord* known) {
+  const auto record_of = [&](const Scenario& scenario, const RunRecord* given) -> Result<Recorded> {
     Scenario sampled = sample(scenario, failure.seed).scenario;
-    RunRecord record = TRY(record_run(sampled, failure.seed));
+    RunRecord record = TRY(given != nullptr ? *given : record_run(sampled, failure.seed));
     Result<Signature> signature = signature_of(record.outcome, scenario.expect, failure.rule);
     return Recorded{std::move(sampled), std::move(record), std::move(signature)};
   };
-  Recorded recorded = TRY(record_of(failure.scenario));
+  Recorded recorded = TRY(record_of(failure.scenario, known));
   const Scenario strict = forbidding_loss(failure.scenario);
-  if (recorded.signature || !recorded.record.outcome.crash.empty() || strict == failure.scenario)
-    return recorded;
-  return record_of(strict);
+  const RunOutcome& outcome = recorded.record.outcome;
+  if (recorded.signature || !outcome.crash.empty() || strict == failure.scenario) return recorded;
+  if (known != nullptr && !outcome.impact.any()) return recorded;
+  return record_of(strict, nullptr);
 }
 
 // Keeps the scenario and the seed of a report, and drops all that it says about its run.
@@ -143,8 +144,10 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
   }
 
   if (explained && options.out.empty()) return failure;
-  const Recorded recorded = TRY(record_failure(failure));
-  if (recorded.record.outcome.crash.empty()) failure.recorded_hash = recorded.record.outcome.hash;
+  const RunRecord* const known = failure.shrunk ? nullptr : options.record;
+  const Recorded recorded = TRY(record_failure(failure, known));
+  if (known == nullptr && recorded.record.outcome.crash.empty())
+    failure.recorded_hash = recorded.record.outcome.hash;
   if (!explained && !recorded.signature && options.must_fail) return recorded.signature.error();
   if (!explained && recorded.signature) {
     explanation = explain(recorded.sampled, failure.seed, recorded.record, *recorded.signature,

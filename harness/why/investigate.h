@@ -60,6 +60,8 @@ struct Failure {
   Reason real_reason{};
 };
 
+struct RunRecord;
+
 struct InvestigateOptions {
   enum class Shrinking : std::uint8_t {
     none,
@@ -77,6 +79,8 @@ struct InvestigateOptions {
   std::string out{};
   /// If this flag is false, a run with nothing to explain is reported as it is.
   bool must_fail = true;
+  /// If the caller has recorded the failure's run, that run is not made again for its events.
+  const RunRecord* record = nullptr;
   bool takes_stack_trace = true;
   unsigned jobs = 1;
   /// The number of runs per instant of the curve, and the minimum number of runs per part.
