@@ -17,17 +17,22 @@ void record_mount(std::string& real, const std::string& directory) {
   if (real.starts_with(directory + "/")) real.erase(0, directory.size() + 1);
 }
 
+void record_variables(ProgramSpec& program) {
+  for (auto& [name, real] : program.mounts) record_mount(real.text, program.directory);
+  for (const std::string& name : std::exchange(program.inherit_environment, {})) {
+    if (const char* value = sim::process::inherited_value(name))
+      program.environment.try_emplace(name, value);
+  }
+}
+
 }  // namespace
 
 void record_environment(ProgramSpec& program, bool is_from_report) {
   if (is_from_report && !sim::process::is_directory(program.directory)) program.directory.clear();
   program.directory = sim::process::absolute_path(program.directory);
 
-  for (auto& [name, real] : program.mounts) record_mount(real.text, program.directory);
-  for (const std::string& name : std::exchange(program.inherit_environment, {})) {
-    if (const char* value = sim::process::inherited_value(name))
-      program.environment.try_emplace(name, value);
-  }
+  // The request for consent prints the program, and must not show a secret that a report asks for.
+  if (!is_from_report) record_variables(program);
   const auto stated = program.environment.find("PATH");
   if (stated != program.environment.end() && !program.package.executable.empty()) {
     const std::optional<std::string> folder =

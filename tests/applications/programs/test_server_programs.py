@@ -303,6 +303,15 @@ def test_a_mount_is_read_only_and_its_report_replays_in_another_clone(folder):
     assert "the mount 'lib' is missing: jars" in text_of(*words, status=1, cwd=clone)
 
 
+@pytest.mark.parametrize("key", ['mounts.lib = "$TOKEN"', 'inherit_environment = ["TOKEN"]'])
+def test_a_report_cannot_print_a_variable_before_it_has_consent(key, folder):
+    run(2, server(IDLE, key), client())
+    shutil.copy(folder / "s.toml", folder / "scenario.toml")
+    (folder / "report.html").touch()
+    text = text_of("scenario.toml", status=2, variables={"TOKEN": "hunter2"})
+    assert "--allow-commands" in text and "TOKEN" in text and "hunter2" not in text
+
+
 def test_an_unrelated_variable_does_not_change_a_replay(folder):
     run(1, server(f"env; {IDLE}"), client(LOSES))
     words = reported("report.html"), "--allow-commands"
