@@ -217,7 +217,7 @@ client::ClusterConfig RunState::application_config(const std::string& client_id,
   config.on_refusal = [this, client_id](protocol::ApiKey request, protocol::ErrorCode code) {
     if (is_not_retried(request, code))
       unexpected_error(client_id, fmt::format("fatal-error/{}", to_string(code)),
-                       fmt::format("{} got {}, which the Java client up to 3.3 does not retry",
+                       fmt::format("{} got {}, which the Java client 3.3.1 does not retry",
                                    protocol::to_string(request), to_string(code)));
   };
   if (spec.old_versions)

@@ -65,7 +65,8 @@ TEST_CASE("groups: an error that the Java client would not retry is a finding") 
   const auto refuse = bare.state.application_config("copier-0", 1s).on_refusal;
   refuse(ApiKey::txn_offset_commit, ErrorCode::request_timed_out);
   refuse(ApiKey::end_txn, ErrorCode::concurrent_transactions);
-  refuse(ApiKey::heartbeat, ErrorCode::rebalance_in_progress);
+  refuse(ApiKey::heartbeat, ErrorCode::request_timed_out);
+  refuse(ApiKey::init_producer_id, ErrorCode::throttling_quota_exceeded);
   refuse(ApiKey::consumer_group_heartbeat, ErrorCode::request_timed_out);
   CHECK(bare.state.unexpected_errors.empty());
 
