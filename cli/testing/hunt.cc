@@ -138,12 +138,13 @@ void keep_profiles_like(std::span<const std::string> settings,
     std::erase_if(profiles, is_of_other);
 }
 
-// A hunt over all profiles leaves out those that the cluster cannot run.
+// A hunt over several profiles leaves out those that the cluster cannot run.
 Result<> fit_profiles(const HuntOptions& options, const harness::Scenario& cluster,
                       std::vector<harness::Scenario>& profiles) {
+  const bool has_others = profiles.size() > 1;
   for (harness::Scenario& profile : std::exchange(profiles, {})) {
     const Result<> fitted = fit_to_cluster(profile, cluster);
-    if (!fitted && (fitted.error() != Errc::unsupported || !options.focus.empty())) return fitted;
+    if (!fitted && (fitted.error() != Errc::unsupported || !has_others)) return fitted;
     if (!fitted) fmt::print(stderr, "{}\n", fitted.error().detail);
     if (fitted) profiles.push_back(std::move(profile));
   }

@@ -40,13 +40,11 @@ struct Profile {
   std::uint64_t planned = 0;
   std::uint64_t finished = 0;
   std::uint64_t refused = 0;
+  std::string last_refusal{};
+  bool is_given_up = false;
   std::uint64_t events = 0;
   RunCost cost{};
   const bool has_programs = topology_of(*scenario).has_server_programs;
-
-  bool is_given_up() const {
-    return has_programs && refused >= refusals_max && refused == finished;
-  }
 
   /// Until the cost of a program is known, each job gets one run.
   std::uint64_t runs_per_round() const {
@@ -111,6 +109,7 @@ class Hunt {
         options_.strategy == Strategy::mixed || options_.strategy == Strategy::novelty;
     while (!is_over()) {
       TRY(run_round());
+      give_up_refused_profiles();
       if (forks && !is_over()) TRY(fork_at_rare_state());
       tally_.seconds = seconds();
       TRY(options_.on_progress(tally_));
@@ -131,7 +130,7 @@ class Hunt {
   }
   Profile& next_profile() {
     return *std::ranges::min_element(
-        profiles_, {}, [](const Profile& one) { return std::pair(one.is_given_up(), one.work()); });
+        profiles_, {}, [](const Profile& one) { return std::pair(one.is_given_up, one.work()); });
   }
   // Seeds have 40 bits, so they are easy to type and every JSON reader represents them exactly.
   std::uint64_t next_seed() { return random_.next() >> 24; }
@@ -181,6 +180,15 @@ class Hunt {
     return {};
   }
 
+  void give_up_refused_profiles() {
+    for (Profile& profile : profiles_) {
+      if (!profile.has_programs || profile.refused < std::max(refusals_max, profile.finished))
+        continue;
+      if (!std::exchange(profile.is_given_up, true))
+        options_.on_given_up(*profile.scenario, profile.last_refusal);
+    }
+  }
+
   Result<> fork_at_rare_state() {
     Profile& profile = next_profile();
     if (profile.corpus.size() < mature_corpus_size) return {};
@@ -215,8 +223,10 @@ class Hunt {
     tally_.simulated_seconds += std::chrono::duration<double>(Duration(run.simulated_ns)).count();
 
     ++profile.finished;
-    if (!run.refusal.empty() && ++profile.refused == refusals_max && profile.is_given_up())
-      options_.on_given_up(*profile.scenario, run.refusal);
+    if (!run.refusal.empty()) {
+      ++profile.refused;
+      profile.last_refusal = run.refusal;
+    }
     profile.cost += run.cost;
     profile.events += run.events > 0 ? run.events : profile.guess();
     for (const std::string& probe : run.probes) {

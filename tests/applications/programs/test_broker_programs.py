@@ -4,6 +4,7 @@ acts as such a broker."""
 import json
 import pathlib
 import re
+import struct
 
 import pytest
 
@@ -201,6 +202,30 @@ def test_cluster_says_what_it_leaves_out_and_what_it_cannot_run():
 
     assert "this needs the known bugs" in run(2, "kip-101", *other).stderr
     assert "needs a [cluster.program]" in run(2, "kip-101", "--cluster", "s.toml").stderr
+
+
+def test_a_hunt_leaves_out_what_kafka_3_does_not_have():
+    other = saved('like = "kafka-3"' + cluster(), "other.toml")
+    group = 'group = [{ name = "g", protocols = ["consumer"], regex = true }]\n'
+    members = saved(CLIENTS + KILL + group, "members.toml")
+    words = "--cluster", other, "--runs=1", "--focus", members, "--focus", "shares"
+    told = faultline("hunt", *words).stderr
+    assert 'members runs on other without the group protocol "consumer"' in told
+    assert "Kafka 3 has no share groups" in told
+
+
+def test_a_request_is_not_used_while_its_feature_is_off():
+    # UpdateFeatures, version 0: share.version goes down to level 0.
+    request = struct.pack(
+        ">hhihbibb13sh?bb", 57, 0, 1, 0, 0, 999, 2, 14, b"share.version", 0, 1, 0, 0
+    )
+    frame = "".join(f"\\x{byte:02x}" for byte in struct.pack(">i", len(request)) + request)
+    first = f"{FAULTLINE} broker --container --io epoll --data {{{{data}}}}"
+    first += " --config {{files}}/settings > /dev/null 2>&1 & sleep 2"
+    lowers = f"exec 3<> /dev/tcp/{{{{name}}}}/9092; printf '{frame}' >&3; sleep 1; kill $!; wait"
+    broker = cluster(before=f"{first}; {lowers}")
+    text = text_of(1, CLIENTS + 'share_group = [{ name = "workers" }]' + broker)
+    assert "do not offer ShareGroupHeartbeat" in text
 
 
 def test_a_hunt_gives_up_a_profile_that_the_brokers_refuse():

@@ -74,6 +74,7 @@ class ClusterFit {
     take_servers();
     fit_shape();
     if (is_like_kafka(scenario_)) fit_settings();
+    if (spec_.like == Like::kafka_3) fit_to_kafka_3();
     for (const std::string& path : TRY(leave_out_lacks(scenario_))) leave_out(path);
     // A scenario with episodes was written for programs, and means its faults.
     if (!has_episodes(scenario_)) fit_faults();
@@ -160,6 +161,22 @@ class ClusterFit {
       return is_too_small(knob.first, knob.second.range ? knob.second.range->low : 0);
     });
     if (std::exchange(scenario_.disk.capacity_bytes, 0) != 0) leave_out("disk.capacity_bytes");
+  }
+
+  void fit_to_kafka_3() {
+    const auto keep_classic = [this](Members& members) {
+      if (std::erase(members.protocols, GroupProtocol::consumer) == 0) return;
+      leave_out("the group protocol \"consumer\"");
+      const Members plain;
+      if (members.protocols.empty()) members.protocols = plain.protocols;
+      members.regex = plain.regex;
+      members.assignor = plain.assignor;
+    };
+    std::ranges::for_each(spec_.groups, keep_classic);
+    for (Pipeline& pipeline : spec_.pipelines) {
+      keep_classic(pipeline);
+      if (std::erase(pipeline.versions, 2) > 0) leave_out("transactions of version 2");
+    }
   }
 
   // Kafka syncs nothing, and stops at an error of its disk. It survives a kill at the same moment.

@@ -7,6 +7,7 @@
 
 #include "broker/client/admin/admin.h"
 #include "broker/client/coordinator.h"
+#include "broker/metadata/features.h"
 #include "broker/protocol/messages/api_versions.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/subjects.h"
@@ -41,6 +42,16 @@ auto essence_of(const RunState& state, const client::Metadata& told) {
   return std::pair(told.brokers.size(), all);
 }
 
+// Kafka 4.1 lists the requests of share groups, and refuses them until an operator has raised their
+// feature (KIP-584).
+bool is_switched_off(const protocol::ApiVersionsResponse& told, std::string_view feature) {
+  const auto is_it = [&](const auto& one) { return one.name == feature; };
+  const auto is_on = [&](const auto& one) { return is_it(one) && one.max_version_level > 0; };
+  return told.finalized_features_epoch >= 0 &&
+         std::ranges::any_of(told.supported_features, is_it) &&
+         std::ranges::none_of(told.finalized_features, is_on);
+}
+
 }  // namespace
 
 ProtocolView::ProtocolView(RunState& state, const Servers& servers)
@@ -65,6 +76,10 @@ void ProtocolView::run(Env& env) {
     if (listed) {
       for (const auto& api : listed->api_keys)
         versions_[static_cast<ApiKey>(api.api_key)] = {api.min_version, api.max_version};
+      if (is_switched_off(*listed, metadata::group_version))
+        versions_.erase(ApiKey::consumer_group_heartbeat);
+      if (is_switched_off(*listed, metadata::share_version))
+        versions_.erase(ApiKey::share_group_heartbeat);
     }
     if (versions_.empty() && !sleep_until(after(env.clock.now(), poll_interval()))) return;
   }

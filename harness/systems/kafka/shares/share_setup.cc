@@ -33,8 +33,11 @@ std::vector<client::ConfigChange> share_settings(const Scenario& scenario, const
   set("share.session.timeout.ms", std::to_string(times.session / 1ms));
   set("share.heartbeat.interval.ms", std::to_string(times.heartbeat / 1ms));
   set("share.record.lock.duration.ms", std::to_string(lock_duration_of(scenario, spec) / 1ms));
-  set("share.delivery.count.limit", std::to_string(delivery_limit_of(scenario, spec)));
-  set("share.partition.max.record.locks", std::to_string(max_locks_of(scenario, spec)));
+  // Before 4.3, Kafka has these two limits only for all groups of a broker.
+  if (spec.delivery_limit || !has_program_brokers(scenario))
+    set("share.delivery.count.limit", std::to_string(delivery_limit_of(scenario, spec)));
+  if (spec.max_locks || !has_program_brokers(scenario))
+    set("share.partition.max.record.locks", std::to_string(max_locks_of(scenario, spec)));
   set("share.auto.offset.reset", spec.reset == StartAt::latest ? "latest" : "earliest");
   set("share.isolation.level", spec.read_committed ? "read_committed" : "read_uncommitted");
   if (!spec.dead_letters) return changes;

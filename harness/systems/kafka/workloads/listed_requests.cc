@@ -28,7 +28,7 @@ std::string unlisted_request_of_clients(const RunState& state) {
     for (const protocol::ApiKey request : requests) {
       if (refusal.empty() && !state.lists(request))
         refusal =
-            fmt::format("the brokers do not list {}, which {} needs", to_string(request), client);
+            fmt::format("the brokers do not offer {}, which {} needs", to_string(request), client);
     }
   };
   const auto need_group = [&](const std::string& client, const Members& members) {
