@@ -11,9 +11,13 @@ faultline=${FAULTLINE:-$(command -v faultline || echo build/release/cli/faultlin
 
 here=examples/servers/kafka
 stamp=$(cat "$faultline" $here/{prepare.sh,start.sh,cluster.toml} | cksum)
+is_prepared() { [[ $(cat "$KAFKA_LIBS/prepared/stamp" 2> /dev/null) == "$stamp" ]]; }
+# `with` holds a shared lock while its command runs, because each start reads the prepared files.
 exec 9< "$KAFKA_LIBS"
-flock 9
-[[ $(cat "$KAFKA_LIBS/prepared/stamp" 2> /dev/null) != "$stamp" ]] || exit 0
+until is_prepared || flock --wait 5 9; do
+  echo "waiting for another command that uses Apache Kafka $1"
+done
+! is_prepared || exit 0
 echo "preparing Apache Kafka $1 for quick starts, which takes about a minute"
 
 new=$(mktemp -d)
