@@ -110,6 +110,16 @@ bool ServerPrograms::may_replace(const ServerProgram& server) const {
   return server.node.is_damaged() && margin > 0;
 }
 
+// A sound server, such as one of etcd, may become ready only once it has found a quorum.
+bool ServerPrograms::lacks_sound_majority(const ServerProgram& server) const {
+  std::int64_t margin = 0;
+  for (const ServerProgram& one : servers_) {
+    if (&one.node.program() == &server.node.program())
+      margin += one.node.is_damaged() && !is_ready(one) ? -1 : 1;
+  }
+  return server.node.failures() == 0 && margin <= 0;
+}
+
 bool ServerPrograms::await_ready() {
   if (!were_ready_) return await_first_start();
   if (has_given_up_) return false;
@@ -133,29 +143,48 @@ bool ServerPrograms::await_ready() {
   }
   if (!replaced.empty()) await_starts();
 
-  are_beyond_repair_ = has_given_up_ = !are_ready();
-  for (ServerProgram& server : servers_) {
-    if (is_ready(server)) continue;
+  if (!are_ready()) give_up(replaced, run_.world.now() - began);
+  return !has_given_up_;
+}
+
+// The servers that have exited are reported first, because the others may only be waiting for them.
+void ServerPrograms::give_up(const std::vector<const ServerProgram*>& replaced, Duration waited) {
+  std::vector<ServerProgram*> missing;
+  for (const bool has_exited : {true, false}) {
+    for (ServerProgram& server : servers_) {
+      if (!is_ready(server) && (server.node.failures() > 0) == has_exited)
+        missing.push_back(&server);
+    }
+  }
+
+  const auto excuse_of = [&](const ServerProgram& server) -> std::string {
+    if (server.node.error()) return "";
+    if (!server.node.is_damaged())
+      return lacks_sound_majority(server) ? "it may be waiting for servers whose files were damaged"
+                                          : "";
+    if (std::ranges::count(replaced, &server) == 0)
+      return "its files were damaged, and no operator could replace them";
     // An empty disk is only our guess at a repair: etcd has to be told of a new member first.
-    const bool was_replaced = std::ranges::count(replaced, &server) > 0;
-    const bool is_excused = server.node.is_damaged() && !server.node.error() &&
-                            !(was_replaced && server.has_own_replacement());
-    are_beyond_repair_ &= is_excused;
-    if (is_excused) {
+    if (server.has_own_replacement()) return "";
+    return "it starts neither on its damaged files nor on an empty disk; an action 'replace' can "
+           "say how to repair it";
+  };
+
+  are_beyond_repair_ = has_given_up_ = true;
+  for (const ServerProgram* server : missing) {
+    const std::string excuse = excuse_of(*server);
+    are_beyond_repair_ &= !excuse.empty();
+    if (!excuse.empty()) {
       run_.result.exemptions.push_back(
-          {"the start of " + server.name() + ", and progress without it",
-           was_replaced ? "it starts neither on its damaged files nor on an empty disk; an action "
-                          "'replace' can say how to repair it"
-                        : "its files were damaged, and no operator could replace them"});
-    } else if (!server.node.error()) {  // check() reports an error.
+          {"the start of " + server->name() + ", and progress without it", excuse});
+    } else if (!server->node.error()) {  // check() reports an error.
       run_.report({.anomaly = std::string(checkers::anomaly::no_progress),
-                   .sentence = format_duration(run_.world.now() - began) +
-                               " after all faults had ended, " + server.node.failure_reason(),
+                   .sentence = format_duration(waited) + " after all faults had ended, " +
+                               server->node.failure_reason(),
                    .variant = "server-not-ready"});
     }
-    server.node.remove();
   }
-  return are_ready();
+  for (ServerProgram* server : missing) server->node.remove();
 }
 
 bool ServerPrograms::on_fault(const FaultSpec& fault, const std::string& node) {

@@ -40,6 +40,8 @@ class ServerPrograms final : public Servers {
   bool await_first_start();
   void await_starts();
   bool may_replace(const ServerProgram& server) const;
+  bool lacks_sound_majority(const ServerProgram& server) const;
+  void give_up(const std::vector<const ServerProgram*>& replaced, Duration waited);
   Duration start_time_max() const;
 
   Run& run_;

@@ -214,6 +214,19 @@ def test_a_server_that_does_not_start_after_its_own_replacement_makes_no_progres
     assert "no-progress" in run(3, store, client(), faults=[TRUNCATES])
 
 
+@pytest.mark.parametrize("kind, status", [("kill", 3), ("truncate", 0)])
+def test_a_server_that_waits_for_two_that_cannot_start_is_not_blamed(kind, status, folder):
+    script = f"""
+    [ -e log ] && {{ [ {{{{number}}}} = 0 ] && exec sleep 1000; echo FATAL; exit 1; }}
+    echo intact > log; sync; {IDLE}"""
+    faults = [
+        f'at = "1s", kind = "{one}", node = "store-{n}"'
+        for n, one in enumerate(["kill", kind, kind])
+    ]
+    text = run(status, server(script, 'count = 3\nready.within = "5s"'), client(), faults=faults)
+    assert "store-0 is not ready" not in text
+
+
 def test_a_disk_that_was_full_does_not_excuse_a_server_that_never_starts_again(folder):
     script = """
     [ -e /tmp/full ] && exit 1
