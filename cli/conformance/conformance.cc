@@ -8,6 +8,7 @@
 
 #include "base/text.h"
 #include "cli/testing/scenario_input.h"
+#include "harness/faults/words.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/broker/system.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
@@ -142,7 +143,8 @@ void print_summary(const ConformanceOptions& options, const std::vector<TestResu
       counts.push_back(fmt::format("{} {}", count, word));
   }
   for (const std::string& finding : findings) fmt::print("\n{}\n", finding);
-  if (!tests.empty()) fmt::print("\n{} tests: {}\n", tests.size(), fmt::join(counts, ", "));
+  if (!tests.empty())
+    fmt::print("\n{}: {}\n", harness::counted(std::ssize(tests), "test"), fmt::join(counts, ", "));
 }
 
 }  // namespace
@@ -163,14 +165,22 @@ ExitCode run_conformance(const ConformanceOptions& options) {
     std::fflush(table);
   };
   const std::vector<TestResult> skipped = skip_tests_of_timers(*scenario);
-  fmt::print(stderr, "starting the brokers of {}\n", options.file);
-  const harness::RunResult result = harness::run_scenario(
-      *scenario, options.seed, {.on_built = [&](sim::World&, harness::Deployment& deployment) {
-        harness::KafkaDeployment::of(deployment).on_test(print_row);
-      }});
+  std::vector<std::string> findings;
+  // A run whose brokers did not start leaves `next` as it was.
+  for (std::optional<std::size_t> next = 0, last; next && next != last;) {
+    fmt::print(stderr, "starting the brokers of {}{}\n", options.file,
+               last ? " anew, because that test may have broken them" : "");
+    last = next;
+    const harness::RunResult result = harness::run_scenario(
+        *scenario, options.seed, {.on_built = [&](sim::World&, harness::Deployment& deployment) {
+          harness::KafkaDeployment::of(deployment).run_tests(next, print_row);
+        }});
+    for (const std::string& finding : other_findings(result, !tests.empty())) {
+      if (std::ranges::count(findings, finding) == 0) findings.push_back(finding);
+    }
+  }
 
-  const std::vector<std::string> findings = other_findings(result, !tests.empty());
-  if (findings.empty()) std::ranges::for_each(skipped, print_row);
+  if (!tests.empty() || findings.empty()) std::ranges::for_each(skipped, print_row);
   print_summary(options, tests, findings);
   const auto any = [&](TestResult::Outcome outcome) {
     return std::ranges::count(tests, outcome, &TestResult::outcome) > 0;

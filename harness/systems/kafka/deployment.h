@@ -38,8 +38,13 @@ class KafkaDeployment : public Deployment {
 
   /// Called at the end with the measurements for each [[property]]. May be null.
   OnSamples on_samples;
-  /// `listener` gets the result of each conformance test of an admin with `once`.
-  void on_test(std::function<void(const TestResult&)> listener) {
+  /// `listener` gets the result of each conformance test of an admin with `once`, which begins
+  /// with the test whose index is `next`. A test without a verdict may have broken the brokers, so
+  /// the admin ends after it, and leaves in `next` where another run has to go on. After the last
+  /// test, `next` is empty. Requires: `next` outlives the run.
+  void run_tests(std::optional<std::size_t>& next,
+                 std::function<void(const TestResult&)> listener) {
+    state_->next_test = &next;
     state_->on_test = std::move(listener);
   }
 

@@ -162,6 +162,7 @@ struct RunState : WorkloadState {
   std::map<std::string, std::map<std::string, std::vector<std::string>>> settings_of_scripts;
   std::set<std::string> finished_admins;  // The nodes with `once` that have done all.
   std::function<void(const TestResult&)> on_test = [](const TestResult&) {};
+  std::optional<std::size_t>* next_test = nullptr;  // See KafkaDeployment::run_tests().
   std::string set_up_refusal;  // Why the cluster has refused a topic or a group of the scenario.
   std::uint32_t conformance_tests = 0;  // The number of tests that have started.
   /// Whether the final audit, after the last power loss of all servers, has begun.

@@ -270,6 +270,14 @@ def test_conformance_has_no_false_alarm_on_the_file_of_the_guide():
     assert "Kafka unregisters a broker that is alive" in differences
 
 
+def test_conformance_starts_a_broker_anew_that_a_test_has_broken():
+    hangs = "--log-level info > >(sed -u '/conformance-[2-9]/q'; kill -STOP $$) 2>&1"
+    result = conformance(1, cluster(options=hangs), "--only=records", "--json")
+    rows = [row["result"] for row in result.json["tests"]]
+    assert "passed" in rows[rows.index("no verdict") :]
+    assert len(set(result.json["findings"])) == len(result.json["findings"])
+
+
 def test_conformance_fails_if_a_response_is_wrong():
     broker = cluster(options="--set delete.topic.enable=false")
     result = conformance(1, broker, "--only", "topics", "--json").json

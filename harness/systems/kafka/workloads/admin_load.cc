@@ -1,9 +1,9 @@
 #include "harness/systems/kafka/workloads/admin_load.h"
 
 #include <algorithm>
+#include <map>
 #include <tuple>
 
-#include <map>
 #include "broker/client/admin/admin.h"
 #include "broker/protocol/messages/elect_leaders.h"
 #include "harness/run/client_pause.h"
@@ -72,18 +72,24 @@ class AdminLoad {
   }
 
   void act_once() {
+    std::vector<std::function<void()>> steps;
     for (const AdminAction action : spec_.actions) {
-      if (state_.stopping) break;
       if (action != AdminAction::play_script) {
-        count(action, act(action));
+        steps.emplace_back([this, action] { count(action, act(action)); });
         continue;
       }
-      for (const script::Test& script : script::Test::all(kafka_scripts(), spec_.scripts)) {
-        if (!state_.stopping) count(action, play(script));
-      }
+      for (const script::Test& script : script::Test::all(kafka_scripts(), spec_.scripts))
+        steps.emplace_back([this, action, script] { count(action, play(script)); });
     }
+
+    std::optional<std::size_t>* const shared = state_.next_test;
+    std::size_t next = shared != nullptr ? shared->value() : 0;
+    while (next < steps.size() && !state_.stopping && (shared == nullptr || !lacks_verdict_))
+      steps[next++]();
     if (state_.stopping)
       state_.on_test({"the remaining tests", TestResult::Outcome::undecided, "the time was over"});
+    if (shared != nullptr)
+      *shared = next < steps.size() && !state_.stopping ? std::optional(next) : std::nullopt;
     state_.finished_admins.insert(node_);
   }
 
@@ -147,6 +153,7 @@ class AdminLoad {
         result.detail =
             outcome.error().transport.detail.substr(0, outcome.error().transport.detail.find(':'));
     }
+    lacks_verdict_ = result.outcome == undecided;
     state_.on_test(result);
   }
 
@@ -291,6 +298,7 @@ class AdminLoad {
   client::Admin& admin_;
   AccessLoad access_;
   std::map<std::string, std::size_t> replica_counts_;  // Of the internal topics.
+  bool lacks_verdict_ = false;                         // Whether the last test of `once` had none.
 };
 
 }  // namespace
