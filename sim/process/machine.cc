@@ -70,7 +70,7 @@ class SupervisedMachine final : public Machine, private Inspector {
   }
 
   void set_lateness(const std::string& id, const std::optional<Lateness>& lateness) override {
-    if (const auto supervisor = running_.lock()) supervisor->scheduler().set_lateness(id, lateness);
+    if (const auto supervisor = running_.lock()) supervisor->set_lateness(id, lateness);
   }
 
   Result<> erase_files() override {

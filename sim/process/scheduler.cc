@@ -195,6 +195,9 @@ void Scheduler::set_lateness(const std::string& id, std::optional<Lateness> late
   } else {
     latenesses_.erase(id);
   }
+  // A delay must not outlast the faults, or the healed server would still be slow.
+  if (!latenesses_.empty()) return;
+  for (Thread& thread : threads) thread.late_until = std::min(thread.late_until, now());
 }
 
 // Draws the delay of a thread that has just been woken. A signal ends the delay.

@@ -75,6 +75,11 @@ void Supervisor::terminate() {
   changed_.notify_all();
 }
 
+void Supervisor::set_lateness(const std::string& id, const std::optional<Lateness>& lateness) {
+  scheduler_.set_lateness(id, lateness);
+  if (!lateness) changed_.notify_all();
+}
+
 bool Supervisor::signal_handlers(int signal) {
   changed_.notify_all();
   return handlers_.processes.signal_handlers(signal);

@@ -27,6 +27,7 @@ class Supervisor {
   /// Machine::exec().
   Result<Exit> run(const Command* other, FileWatcher* file_watcher = nullptr);
   void terminate();
+  void set_lateness(const std::string& id, const std::optional<Lateness>& lateness);
   bool signal_handlers(int signal);
   /// Makes an idle program read its clocks again.
   void wake() { changed_.notify_all(); }

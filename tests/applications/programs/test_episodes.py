@@ -7,7 +7,7 @@ import re
 import pytest
 
 from applications.programs.test_broker_programs import cluster
-from applications.programs.test_server_programs import WRITER, client, server
+from applications.programs.test_server_programs import STUCK, WRITER, client, python, server
 from support.program import faultline
 
 pytestmark = [pytest.mark.ci, pytest.mark.usefixtures("folder")]
@@ -72,6 +72,14 @@ def test_a_failure_that_is_not_shrunk_is_explained_from_its_first_run():
     assert once["why"]["explanation"] == again["why"]["explanation"]
 
 
+def test_no_thread_stays_late_after_the_fault():
+    store = server(python(STUCK))
+    fault = 'fault = [{ at = "1s", kind = "late_thread", latency = "10h", for = "1s" }]'
+    head = 'system = "programs"\nchecker = "set"\nchecks.tolerate = ["vacuous"]\nduration = "3s"\n'
+    pathlib.Path("s.toml").write_text(head + fault + store + client(WRITER))
+    assert "1 late_thread" in run(0, "s.toml").text
+
+
 def test_only_the_named_threads_are_late():
     assert "1 late_thread" in run(0, late('thread = "timer-a"')).text
 
@@ -131,6 +139,15 @@ def test_a_restart_that_waits_for_a_probe_can_follow_another():
     head = f'duration = "10s"\nepisodes = {{ length = "1s", restarts = 1 }}\n{kills}'
     (seed,) = run(0, scenario(head), "--json").json["seeds"]
     assert seed["server_starts"] - 1 > seed["episodes"]
+
+
+def test_a_stall_after_an_episode_is_a_finding_although_it_ends_later():
+    stalls = STUCK.replace("not is_stuck", "not (is_stuck and time.monotonic() < until)")
+    store = server(python(f"import time\nuntil = time.monotonic() + 5{stalls}"))
+    head = 'system = "programs"\nchecker = "set"\nchecks.tolerate = ["vacuous"]\nduration = "3s"\n'
+    head += 'liveness.bound = "3s"\nepisodes.length = "1s"\nchaos.kill = {}'
+    pathlib.Path("s.toml").write_text(head + store + client(WRITER))
+    assert "no-progress" in run(LIVENESS, "s.toml").text
 
 
 def test_the_workload_ends_with_the_episode_that_fails():
