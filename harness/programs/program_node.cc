@@ -242,6 +242,7 @@ void ProgramNode::await_readiness(Env& env) {
 
   state_ = State::ready;
   was_ever_ready_ = true;
+  failed_start_ = nullptr;
   run_.events.add("program.ready", "is ready", {},
                   start_count_ == 1 ? Weight::detail : Weight::notable);
 }
@@ -265,7 +266,8 @@ void ProgramNode::on_exit(const sim::process::Exit& exit) {
 
   // Report only the first unexplained exit. A server that never became ready is reported by
   // ServerPrograms instead.
-  if (!hooks_.is_under_test || !was_ever_ready_ || failures_ > 1) return;
+  if (!hooks_.is_under_test || !was_ever_ready_ || std::exchange(has_exited_in_service_, true))
+    return;
   if (is_damaged_ || has_had_fault(run_.world, id_, Time{}, is_of_disk)) return;
   run_.report(
       {.anomaly = std::string(checkers::anomaly::server_exited),
@@ -320,7 +322,7 @@ std::string ProgramNode::failure_reason() const {
   const ProgramStart* shown = failed_start_ != nullptr ? failed_start_ : start_;
   const bool has_lines = shown != nullptr && !shown->last_lines.empty();
   std::string text = name_ + (is_server_ ? " is not ready" : " has not ended");
-  if (failures_ > 0) text = name_ + " has " + last_end_;
+  if (has_failed_since_ready()) text = name_ + " has " + last_end_;
   if (!has_lines) text += ", and has logged nothing";
 
   const sim::process::MachineNotes noticed = notes();

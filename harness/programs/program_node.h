@@ -75,6 +75,8 @@ class ProgramNode {
   /// Returns how often the program has exited by itself. The exit of a finished client does not
   /// count.
   std::uint64_t failures() const { return failures_; }
+  /// Returns whether it has exited by itself, and has not been ready since.
+  bool has_failed_since_ready() const { return failed_start_ != nullptr; }
   bool is_ready() const { return state_ == State::ready && run_.world.is_running(id_); }
   /// The process has received SIGTERM, and has not ended yet.
   bool is_stopping() const { return state_ == State::stopping; }
@@ -143,7 +145,7 @@ class ProgramNode {
   State state_ = State::down;
   std::deque<ProgramStart> own_starts_;
   ProgramStart* start_ = nullptr;               // The last start.
-  const ProgramStart* failed_start_ = nullptr;  // The last start that failed.
+  const ProgramStart* failed_start_ = nullptr;  // The last start that failed, until one is ready.
   std::uint64_t start_count_ = 0;
   std::uint64_t failures_ = 0;
   ProgramLog log_;
@@ -154,6 +156,7 @@ class ProgramNode {
   bool is_damaged_ = false;
   bool awaits_line_ = false;
   bool was_ever_ready_ = false;
+  bool has_exited_in_service_ = false;  // Whether it has failed after it had once been ready.
   bool is_last_start_ = false;
 };
 

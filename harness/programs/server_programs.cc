@@ -11,8 +11,6 @@
 namespace faultline::harness {
 namespace {
 
-constexpr std::uint64_t failed_first_starts_max = 3;
-
 bool is_ready(const ServerProgram& server) { return server.node.is_ready(); }
 
 bool has_lost_power(const sim::World& world) {
@@ -57,16 +55,18 @@ std::uint64_t ServerPrograms::starts() const {
 // A server may fail until another one is up, as a broker does without its store. So a failure is
 // final only if no other program is still starting.
 bool ServerPrograms::await_first_start() {
-  const auto has_failed = [&](const ServerProgram& server) {
-    const auto is_other = [&](const ServerProgram& one) {
-      return &one.node.program() != &server.node.program();
-    };
-    const std::uint64_t allowed =
-        std::ranges::any_of(servers_, is_other) ? failed_first_starts_max : 0;
-    return server.node.error() || (server.node.failures() > allowed && !is_ready(server));
+  const auto has_failed = [](const ServerProgram& server) {
+    return server.node.error() || server.node.has_failed_since_ready();
   };
-  run_.wait_until([&] { return are_ready() || std::ranges::any_of(servers_, has_failed); },
-                  after(run_.world.now(), start_time_max()));
+  const auto is_of_other_program = [this](const ServerProgram& one) {
+    return &one.node.program() != &servers_.front().node.program();
+  };
+  if (std::ranges::any_of(servers_, is_of_other_program)) {
+    await_starts();
+  } else {
+    run_.wait_until([&] { return are_ready() || std::ranges::any_of(servers_, has_failed); },
+                    after(run_.world.now(), start_time_max()));
+  }
 
   auto server = std::ranges::find_if(servers_, has_failed);
   const bool is_late = server == servers_.end();
@@ -84,6 +84,13 @@ bool ServerPrograms::await_first_start() {
 // Each start of a JVM costs seconds. So a server is given up once it has failed twice while nothing
 // else changed, which is since the last other server became ready.
 void ServerPrograms::await_starts() {
+  // The time of a start counts only once the old process and the operator's script have ended.
+  const auto is_before_start = [](const ServerProgram& server) {
+    return !server.node.error() && (server.node.is_stopping() || server.node.has_script_waiting());
+  };
+  run_.wait_until([&] { return std::ranges::none_of(servers_, is_before_start); },
+                  after(run_.world.now(), grace_period + run_.scenario.liveness_bound));
+
   std::vector<std::uint64_t> failures_before(servers_.size());
   std::ptrdiff_t most_ready = -1;
   const auto is_decided = [&] {
@@ -110,14 +117,16 @@ bool ServerPrograms::may_replace(const ServerProgram& server) const {
   return server.node.is_damaged() && margin > 0;
 }
 
-// A sound server, such as one of etcd, may become ready only once it has found a quorum.
-bool ServerPrograms::lacks_sound_majority(const ServerProgram& server) const {
-  std::int64_t margin = 0;
-  for (const ServerProgram& one : servers_) {
-    if (&one.node.program() == &server.node.program())
-      margin += one.node.is_damaged() && !is_ready(one) ? -1 : 1;
-  }
-  return server.node.failures() == 0 && margin <= 0;
+// A sound server may need those that stay down: etcd needs a quorum, and a broker needs its store.
+bool ServerPrograms::has_lost_majority_to_damage() const {
+  return std::ranges::any_of(servers_, [this](const ServerProgram& server) {
+    std::int64_t margin = 0;
+    for (const ServerProgram& one : servers_) {
+      if (&one.node.program() == &server.node.program())
+        margin += one.node.is_damaged() && !is_ready(one) ? -1 : 1;
+    }
+    return margin <= 0;
+  });
 }
 
 bool ServerPrograms::await_ready() {
@@ -152,7 +161,7 @@ void ServerPrograms::give_up(const std::vector<const ServerProgram*>& replaced, 
   std::vector<ServerProgram*> missing;
   for (const bool has_exited : {true, false}) {
     for (ServerProgram& server : servers_) {
-      if (!is_ready(server) && (server.node.failures() > 0) == has_exited)
+      if (!is_ready(server) && server.node.has_failed_since_ready() == has_exited)
         missing.push_back(&server);
     }
   }
@@ -160,8 +169,9 @@ void ServerPrograms::give_up(const std::vector<const ServerProgram*>& replaced, 
   const auto excuse_of = [&](const ServerProgram& server) -> std::string {
     if (server.node.error()) return "";
     if (!server.node.is_damaged())
-      return lacks_sound_majority(server) ? "it may be waiting for servers whose files were damaged"
-                                          : "";
+      return has_lost_majority_to_damage()
+                 ? "it may be waiting for servers whose files were damaged"
+                 : "";
     if (std::ranges::count(replaced, &server) == 0)
       return "its files were damaged, and no operator could replace them";
     // An empty disk is only our guess at a repair: etcd has to be told of a new member first.

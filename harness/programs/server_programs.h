@@ -40,7 +40,7 @@ class ServerPrograms final : public Servers {
   bool await_first_start();
   void await_starts();
   bool may_replace(const ServerProgram& server) const;
-  bool lacks_sound_majority(const ServerProgram& server) const;
+  bool has_lost_majority_to_damage() const;
   void give_up(const std::vector<const ServerProgram*>& replaced, Duration waited);
   Duration start_time_max() const;
 

@@ -33,15 +33,13 @@ class ProgramsDeployment final : public Deployment {
   // Most checkers of these histories need the final programs, so only progress is checked.
   bool check_episode() override {
     if (!servers_.await_ready()) return false;
-    const Time since = run_.world.now();
-    run_.wait_until([&] { return has_written_since(since) || have_ended(clients_); },
-                    after(since, run_.scenario.liveness_bound));
-    return has_written_since(since);
+    has_stalled_ = !await_write();
+    return !has_stalled_;
   }
 
   void settle() override {
     const bool are_ready = servers_.await_ready();
-    if (are_ready) await_write();
+    if (!has_stalled_ && (are_ready || servers_.are_beyond_repair())) await_write();
     for (ProgramNode& client : clients_) client.finish();
     run_.wait_until([this] { return have_ended(clients_); },
                     after(run_.world.now(), 2 * grace_period));
@@ -83,8 +81,8 @@ class ProgramsDeployment final : public Deployment {
   }
 
   // The clients go on until a write succeeds. A client that begins none may be waiting on a
-  // connection that a fault has silenced, so it is restarted once.
-  void await_write() {
+  // connection that a fault has silenced, so it is restarted once. Returns whether one has.
+  bool await_write() {
     const Time since = run_.world.now();
     const auto has_succeeded = [&] { return has_written_since(since); };
     const auto await = [&] {
@@ -97,8 +95,11 @@ class ProgramsDeployment final : public Deployment {
       for (ProgramNode& client : clients_) client.stop(Duration{});
       await();
     }
-    if (has_succeeded()) return;
+    if (!has_succeeded()) report_missing_write(since);
+    return has_succeeded();
+  }
 
+  void report_missing_write(Time since) {
     const std::vector<const reports::Operation*> writes = history_.writes_since(since);
     const auto has_written = [&](const ProgramNode& client) {
       return !client.has_finished() &&
@@ -110,6 +111,10 @@ class ProgramsDeployment final : public Deployment {
     if (writer == clients_.end())
       return run_.result.exemptions.push_back(
           {"a write after the healing", "no client went on writing"});
+    // The clients may know only those servers, so the others cannot be blamed.
+    if (servers_.are_beyond_repair())
+      return report_vacuous(
+          "no write has succeeded after the healing, and servers stay down on damaged files");
     if (writes.empty())
       return run_.report({.anomaly = std::string(checkers::anomaly::no_progress),
                           .sentence = format_duration(run_.world.now() - since) +
@@ -181,6 +186,7 @@ class ProgramsDeployment final : public Deployment {
   std::deque<ProgramNode> clients_;
   std::deque<ProgramNode> finals_;
   bool is_set_up_ = false;
+  bool has_stalled_ = false;  // Whether no write has succeeded after an episode.
 };
 
 }  // namespace

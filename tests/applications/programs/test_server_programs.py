@@ -265,6 +265,52 @@ def test_a_server_that_never_takes_a_write_again_makes_no_progress(folder):
     assert "no-progress" in text and "writes had succeeded" in text
 
 
+def beside(script, store=f"sleep 10; {IDLE}"):
+    """Returns a server that exits until the server `store` listens, and then runs `script`."""
+    listens = python('import socket\ns = socket.create_server(("", 1))\nwhile 1: s.accept()')
+    store = store.replace(IDLE, f"echo ready; {listens}")
+    waits = ": > /dev/tcp/store-0/1 || { echo no store; exit 1; }\n"
+    keys = 'ready.line = "ready"\nready.within = "30s"'
+    return server(store), program("app", "server", waits + script, keys), client()
+
+
+def test_a_server_may_exit_until_another_program_has_started(folder):
+    run(0, *beside(IDLE))
+
+
+def test_an_exit_during_the_set_up_does_not_hide_a_later_crash(folder):
+    script = f"[ -e /tmp/crashed ] && {{ {IDLE}; }}; : > /tmp/crashed; echo ready; sleep 1; exit 7"
+    assert "status 7" in run(3, *beside(script, f"sleep 0.5; {IDLE}"))
+
+
+def test_an_exit_during_the_set_up_is_not_blamed_for_a_later_hang(folder):
+    script = f"[ -e /tmp/ran ] && {{ echo deadlock; sleep 999; }}; : > /tmp/ran; {IDLE}"
+    kill = 'at = "1s", kind = "kill", node = "app-0"'
+    text = run(3, *beside(script, f"sleep 0.5; {IDLE}"), faults=[kill])
+    assert "app-0 is not ready. Its last lines were: | deadlock" in text
+
+
+def test_a_server_may_wait_for_a_store_that_is_beyond_repair(folder):
+    script = f"[ -e /tmp/ran ] && sleep 999; : > /tmp/ran; {IDLE}"
+    programs = server(CAREFUL), program("app", "server", script, 'ready.line = "ready"'), client()
+    run(0, *programs, faults=[TRUNCATES, 'at = "2s", kind = "kill", node = "app-0"'])
+
+
+def test_a_damaged_server_does_not_make_a_run_without_a_last_write_valid(folder):
+    other = program("other", "server", "cd {{data}}" + CAREFUL, 'ready.line = "ready"')
+    programs = server(python(STUCK)), other, client(WRITER), final(operation("read", result=[1, 2]))
+    faults = ['at = "800ms", kind = "kill", node = "store-0"', TRUNCATES.replace("store", "other")]
+    text = run(1, *programs, faults=faults, head='checker = "set"\nliveness.bound = "3s"')
+    assert "no write has succeeded after the healing" in text
+
+
+@pytest.mark.parametrize("fault", ['kind = "stop"', 'kind = "offline_command", action = "slow"'])
+def test_the_time_of_a_start_begins_after_the_stop_and_the_script(fault, folder):
+    script = IDLE if "slow" in fault else f"trap '' TERM; {IDLE}"
+    store = server(script, 'ready.within = "2s"\nactions.slow = "sleep 15"')
+    run(0, store, client(), faults=[f'at = "2s", node = "store-0", {fault}'])
+
+
 def test_a_failed_assertion_of_the_antithesis_sdk_is_a_finding(folder):
     stated = {"hit": True, "assert_type": "always", "condition": False, "message": "terms rise"}
     line = json.dumps({"antithesis_assert": stated | {"location": {"file": "raft.go"}}})
