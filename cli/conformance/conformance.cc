@@ -30,7 +30,6 @@ constexpr std::pair<const char*, const char*> settings_for_tests[] = {
     {"group.initial.rebalance.delay.ms", "10"},
     {"group.min.session.timeout.ms", "1"},
     {"group.consumer.session.timeout.ms", "45000"},
-    {"group.consumer.assignment.interval.ms", "0"},
     {"group.share.session.timeout.ms", "45000"},
     {"group.share.min.record.lock.duration.ms", "1000"},
     {"group.share.min.session.timeout.ms", "1"},

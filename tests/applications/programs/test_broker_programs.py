@@ -89,6 +89,12 @@ def test_a_broker_that_takes_no_settings_gets_no_short_sessions(like):
     assert "needs group.min.session.timeout.ms:1" in text and "needs short timers" in text
 
 
+def test_a_broker_that_gets_conformance_tests_is_told_to_assign_at_once():
+    admin = 'admin = [{ name = "tester", actions = ["play_script"], scripts = ["offsets"] }]'
+    expects = "grep -qx group.consumer.assignment.interval.ms=0 {{files}}/settings || exit"
+    text_of(0, CLIENTS + admin + cluster(before=expects))
+
+
 def test_topics_are_created_once_all_brokers_have_registered():
     late = cluster(4, before="[ {{number}} = 3 ] && echo ' ready on paper' && sleep 5")
     text_of(0, CLIENTS + late, "--set=topic[0].replication=4", "--set=liveness.bound=8s")

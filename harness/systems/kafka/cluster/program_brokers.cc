@@ -23,6 +23,11 @@ std::string as_lines(const ConfigMap& settings) {
 // topic on fewer than three brokers, unless it is told to.
 ConfigMap settings_of_program(const Scenario& scenario) {
   ConfigMap settings = server_settings(scenario);
+  // The conformance tests expect a group's assignment at once. Kafka 4.4 puts it off until a later
+  // heartbeat, unless this interval is 0.
+  if (any_admin_does(scenario, AdminAction::play_script) ||
+      any_admin_does(scenario, AdminAction::test_consumer_group))
+    settings.try_emplace("group.consumer.assignment.interval.ms", "0");
   if (!is_like_kafka(scenario)) return settings;
   const Cluster& cluster = spec_of(scenario).cluster;
   for (const auto& [key, usual] : server_defaults(scenario)) {
