@@ -30,15 +30,15 @@ def start(folder, number):
     return subprocess.Popen(["nats-server", "-c", settings, "-l", folder / f"n{number}.log"])
 
 
-def request(number, subject, body="", may_fail=False):
-    """Returns the first response. Retries for a minute, also after an error unless `may_fail`."""
+def request(number, subject, body=""):
+    """Returns the first response that is no error. Retries for a minute."""
     for _ in range(30):
         address = "127.0.0.1", 14220 + number
         with contextlib.suppress(OSError), socket.create_connection(address, 1) as server:
             publish = f"PUB {subject} inbox {len(body)}\r\n{body}\r\n"
             server.sendall(f"CONNECT {{}}\r\nSUB inbox 1\r\n{publish}".encode())
             response = next(line for line in server.makefile() if line.startswith("{"))
-            if may_fail or "error" not in json.loads(response):
+            if "error" not in json.loads(response):
                 return json.loads(response)
         time.sleep(1)
     sys.exit(f"n{number} has not responded to {subject}")
@@ -68,16 +68,14 @@ def main(folder, servers):
     snapshot.write_bytes(content)
     write(other)
 
+    # NATS deletes a stream that fails to start on any server within five seconds of its creation.
+    time.sleep(5)
     servers[first] = start(folder, first)
     time.sleep(10)  # Long enough for any election, and for a replica to catch up.
-    for who, number in (("its clients", first), ("other clients", other)):
-        told = request(number, "$JS.API.STREAM.INFO.orders", may_fail=True)
-        if "error" in told:
-            print(f"{who} are told: {told['error']['description']}")
-        else:
-            leader = "the first leader" if told["cluster"]["leader"] == f"n{first}" else "another"
-            print(f"{who} are told: {leader} leads, with {told['state']['last_seq']} messages")
-    write(other)
+    told = request(first, "$JS.API.STREAM.INFO.orders")
+    leader = "this server" if told["cluster"]["leader"] == f"n{first}" else "another server"
+    print(f"its client is told: {leader} leads, with {told['state']['last_seq']} messages")
+    write(first)
 
 
 with tempfile.TemporaryDirectory() as temporary:
