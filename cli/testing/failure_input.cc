@@ -108,14 +108,16 @@ Result<FailureAndSource> failure_and_source(const FailureArgument& argument) {
   const InputFile input = TRY(read_input(argument.program, file));
   const bool is_report = reports::is_html(input.text) || file.ends_with(".html");
   std::optional<harness::Scenario> cluster;
+  std::vector<std::string> settings = argument.settings;
   if (!argument.cluster.empty())
-    cluster = TRY(load_scenario(argument.program, argument.cluster, {}, argument.allows_commands));
+    cluster =
+        TRY(load_cluster(argument.program, argument.cluster, settings, argument.allows_commands));
   harness::Failure failure;
   if (is_report) {
     failure = TRY(failure_in_report(argument, file, input.text));
   } else {
-    failure.scenario = TRY(parse_scenario(argument.program, input.text, input.path,
-                                          argument.settings, cluster ? &*cluster : nullptr));
+    failure.scenario = TRY(parse_scenario(argument.program, input.text, input.path, settings,
+                                          cluster ? &*cluster : nullptr));
     failure.seed = seed_in_comment(input.text).value_or(failure.seed);
   }
 

@@ -154,7 +154,11 @@ Result<> fit_profiles(const HuntOptions& options, const harness::Scenario& clust
 
 Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
   const harness::System& system = *TRY(hunted_system(options));
-  const std::vector<std::string>& settings = options.settings;
+  std::vector<std::string> settings = options.settings;
+  std::optional<harness::Scenario> cluster;
+  if (!options.cluster.empty())
+    cluster =
+        TRY(load_cluster(options.program, options.cluster, settings, options.allows_commands));
   std::vector<std::string> files = options.focus;
   std::vector<harness::Scenario> profiles;
 
@@ -170,9 +174,6 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
     profiles.push_back(TRY(profile_with(profile, settings)));
   }
 
-  std::optional<harness::Scenario> cluster;
-  if (!options.cluster.empty())
-    cluster = TRY(load_scenario(options.program, options.cluster, {}, options.allows_commands));
   for (const std::string& file : files) {
     std::error_code ignored;
     if (!std::filesystem::exists(file, ignored))

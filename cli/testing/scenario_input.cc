@@ -13,6 +13,7 @@
 #include "cli/testing/consent.h"
 #include "harness/campaign/files.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/scenario/toml_parser.h"
 
 namespace faultline::cli {
 namespace {
@@ -150,6 +151,30 @@ Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::
   for (const harness::Problem& problem : read.problems)
     all += (all.empty() ? "" : "\n") + to_string(problem, file);
   return Error(Errc::invalid_argument, all);
+}
+
+Result<harness::Scenario> load_cluster(const TestProgram& program, const std::string& file,
+                                       std::vector<std::string>& settings, bool allows_commands) {
+  const auto sets = [](std::string_view setting, std::string_view key) {
+    return setting.starts_with(key) && setting.find_first_of(".[= ", key.size()) == key.size();
+  };
+  const auto is_of_servers = [&](const std::string& setting) {
+    return sets(setting, "cluster.program") || sets(setting, "program");
+  };
+
+  const InputFile input = TRY(read_input(program, file));
+  const bool has_network = harness::parse_toml(input.text).root.find("network") != nullptr;
+  std::vector<std::string> own;
+  for (const std::string& setting : settings) {
+    if (is_of_servers(setting) || sets(setting, "cluster.config") || sets(setting, "like") ||
+        sets(setting, "liveness") || (has_network && sets(setting, "network")))
+      own.push_back(setting);
+  }
+  std::erase_if(settings, is_of_servers);
+
+  harness::Scenario cluster = TRY(parse_scenario(program, input.text, input.path, own));
+  if (is_part_of_report(file)) TRY(get_consent(file, cluster, allows_commands));
+  return cluster;
 }
 
 Result<> fit_to_cluster(harness::Scenario& scenario, const harness::Scenario& cluster) {

@@ -26,6 +26,11 @@ Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::
                                          std::span<const std::string> settings,
                                          const harness::Scenario* cluster = nullptr);
 
+/// Reads the file of `--cluster`, with those of the `settings` that it would otherwise override.
+/// Removes the ones that only this file can take, such as `cluster.program.save_data=true`.
+/// Errors: those of load_scenario().
+Result<harness::Scenario> load_cluster(const TestProgram& program, const std::string& file,
+                                       std::vector<std::string>& settings, bool allows_commands);
 /// Gives `scenario` the servers of `cluster`, which is the file of `--cluster`, and says on stderr
 /// what they leave out. Errors: unsupported, if the scenario is about something that they lack;
 /// invalid_argument.

@@ -5,6 +5,7 @@ import json
 import pathlib
 import re
 import struct
+import tomllib
 
 import pytest
 
@@ -208,6 +209,17 @@ def test_cluster_says_what_it_leaves_out_and_what_it_cannot_run():
 
     assert "this needs the known bugs" in run(2, "kip-101", *other).stderr
     assert "needs a [cluster.program]" in run(2, "kip-101", "--cluster", "s.toml").stderr
+
+
+def test_a_setting_overrides_the_file_of_cluster():
+    other = 'like = "kafka-4"\nnetwork.latency = "1ms"' + cluster() + "config.max.partitions = 1"
+    settings = "cluster.program.save_data=true", "like=faultline", "network.latency=2ms"
+    options = [f"--set={setting}" for setting in (*settings, "cluster.config.max.partitions=50")]
+    run(0, saved(CLIENTS + KILL), "--cluster", saved(other, "other.toml"), *options, "--out=out")
+    (report,) = pathlib.Path("out").glob("*/scenario.toml")
+    used = tomllib.loads(report.read_text())
+    assert (report.parent / "data/broker-0").is_dir() and "like" not in used
+    assert used["network"]["latency"] == "2ms"
 
 
 def test_a_hunt_leaves_out_what_kafka_3_does_not_have():
