@@ -71,14 +71,19 @@ harness::RunOptions watched(Coverage& coverage) {
   return options;
 }
 
-// Somebody else's server may have several bugs at once, and most of them end in no-progress. Runs
-// of episodes are few, so each profile gets reports of its own.
+// Somebody else's server may have several bugs at once, and we cannot fix one to see the next. So
+// its crashes are told apart by their exceptions. Runs of episodes are few, so each profile also
+// gets reports of its own.
 std::string symptom_of(const checkers::Finding& finding, const Scenario& scenario) {
-  const bool is_general = finding.anomaly == checkers::anomaly::unexpected_error ||
-                          finding.anomaly == checkers::anomaly::server_error ||
-                          finding.anomaly == checkers::anomaly::bound_exceeded ||
-                          finding.anomaly == checkers::anomaly::wrong_response ||
-                          finding.anomaly == checkers::anomaly::never_happened;
+  const bool is_crash = finding.anomaly == checkers::anomaly::server_exited ||
+                        finding.anomaly == checkers::anomaly::no_progress;
+  const bool is_general =
+      (is_crash && !finding.variant.empty() && topology_of(scenario).has_server_programs) ||
+      finding.anomaly == checkers::anomaly::unexpected_error ||
+      finding.anomaly == checkers::anomaly::server_error ||
+      finding.anomaly == checkers::anomaly::bound_exceeded ||
+      finding.anomaly == checkers::anomaly::wrong_response ||
+      finding.anomaly == checkers::anomaly::never_happened;
   const std::string symptom =
       is_general ? finding.anomaly + ": " + finding.variant : finding.anomaly;
   return has_episodes(scenario) ? symptom + " in " + scenario.name : symptom;

@@ -40,6 +40,13 @@ bool is_frame(const std::string& line) {
   return RE2::PartialMatch(line, frame);
 }
 
+// Leaves out the words that differ between two crashes of one kind: times, ids, offsets and paths.
+std::string constant_words(std::string line) {
+  static const RE2 varying(R"(\S*[\d/]\S*\s*)");
+  RE2::GlobalReplace(&line, varying, "");
+  return line;
+}
+
 std::string damage_text(std::vector<std::string> damage) {
   constexpr std::size_t named_max = 5;
   if (const std::size_t count = damage.size(); count > named_max + 1) {
@@ -262,6 +269,7 @@ void ProgramNode::on_exit(const sim::process::Exit& exit) {
 
   ++failures_;
   failed_start_ = start_;
+  kind_of_crash_ = constant_words(named_cause());
   if (exit.succeeded()) last_end_ += " (a server has to stay in the foreground)";
 
   // Report only the first unexplained exit. A server that never became ready is reported by
@@ -271,7 +279,8 @@ void ProgramNode::on_exit(const sim::process::Exit& exit) {
   if (is_damaged_ || has_had_fault(run_.world, id_, Time{}, is_of_disk)) return;
   run_.report(
       {.anomaly = std::string(checkers::anomaly::server_exited),
-       .sentence = (run_.faults_begun() == 0 ? "without any fault, " : "") + failure_reason()});
+       .sentence = (run_.faults_begun() == 0 ? "without any fault, " : "") + failure_reason(),
+       .variant = kind_of_crash_});
 }
 
 void ProgramNode::on_line(Env& env, sim::process::Output output, std::string_view printed) {
@@ -294,12 +303,17 @@ void ProgramNode::on_line(Env& env, sim::process::Output output, std::string_vie
     last.pop_back();
 }
 
-// The line above a stack of frames is its exception, and the last one is the root cause.
 std::string ProgramNode::last_words() const {
+  const std::string cause = named_cause();
+  return cause.empty() ? start_->last_lines.back() : cause;
+}
+
+// The line above a stack of frames is its exception, and the last one is the root cause.
+std::string ProgramNode::named_cause() const {
   const std::deque<std::string>& lines = start_->last_lines;
   const auto stack = std::find_if(lines.rbegin(), lines.rend(), is_frame);
   const auto exception = std::find_if_not(stack, lines.rend(), is_frame);
-  if (exception == lines.rend()) return fatal_line_.empty() ? lines.back() : fatal_line_;
+  if (exception == lines.rend()) return fatal_line_;
   return fatal_line_.empty() || fatal_line_ == *exception ? *exception
                                                           : fatal_line_ + ": " + *exception;
 }

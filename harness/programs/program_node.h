@@ -100,6 +100,10 @@ class ProgramNode {
   /// Returns: "nats-0 has exited with status 1. Its last lines were: ...", or a message that the
   /// program is not ready.
   std::string failure_reason() const;
+  /// Returns what tells one kind of a server's crash from another: the words of its exception or
+  /// fatal line, without numbers and paths. It is empty unless the server has crashed since it was
+  /// last ready.
+  std::string kind_of_crash() const { return has_failed_since_ready() ? kind_of_crash_ : ""; }
 
   bool is_unused_spare() const { return hooks_.is_spare && has_finished() && starts() == 0; }
   /// Requires: is_unused_spare().
@@ -126,6 +130,7 @@ class ProgramNode {
   Result<sim::process::Exit> run_once(Env& env);
   Result<sim::process::Exit> run_process(Env& env);
   std::string last_words() const;
+  std::string named_cause() const;
   void await_readiness(Env& env);
   void on_exit(const sim::process::Exit& exit);
   void on_line(Env& env, sim::process::Output output, std::string_view printed);
@@ -149,6 +154,7 @@ class ProgramNode {
   std::uint64_t start_count_ = 0;
   std::uint64_t failures_ = 0;
   ProgramLog log_;
+  std::string kind_of_crash_;
   std::string last_end_;    // For example "exited with status 1".
   std::string fatal_line_;  // The last fatal line that the current process printed.
   std::deque<std::pair<std::string, std::string>> scripts_;  // See run_before_start().

@@ -191,7 +191,7 @@ void ServerPrograms::give_up(const std::vector<const ServerProgram*>& replaced, 
       run_.report({.anomaly = std::string(checkers::anomaly::no_progress),
                    .sentence = format_duration(waited) + " after all faults had ended, " +
                                server->node.failure_reason(),
-                   .variant = "server-not-ready"});
+                   .variant = "server-not-ready" + server->node.kind_of_crash()});
     }
   }
   for (ServerProgram* server : missing) server->node.remove();

@@ -183,6 +183,18 @@ def test_each_profile_gets_a_report_of_its_own():
     assert "2 findings" in faultline("hunt", *words, status=1).text
 
 
+def test_crashes_with_other_exceptions_are_other_findings():
+    # The exception depends on the seed, and so does its number.
+    crash = 'echo "FATAL the $(cat kind) at /$RANDOM is empty"; exit 1'
+    start = "shuf -n1 -e index snapshot > kind; echo ready; exec sleep 1000"
+    store = server(f"[ ! -e kind ] || {{ {crash}; }}; {start}")
+    head = 'system = "programs"\nchecker = "set"\nchecks.tolerate = ["vacuous"]\nduration = "2s"\n'
+    head += 'fault = [{ at = "1s", kind = "kill" }]\n'
+    pathlib.Path("s.toml").write_text(head + store + client(WRITER))
+    words = "--focus=s.toml", "--strategy=random", "--runs=12", "--no-reports", "--json"
+    assert len(faultline("hunt", *words, status=1).json["causes"]) == 2
+
+
 @pytest.mark.parametrize(
     "head, message",
     [
