@@ -192,12 +192,13 @@ void Scheduler::number_threads_anew() {
 void Scheduler::set_lateness(const std::string& id, std::optional<Lateness> lateness) {
   if (lateness) {
     latenesses_.insert_or_assign(id, *std::move(lateness));
-  } else {
-    latenesses_.erase(id);
+    return;
   }
-  // A delay must not outlast the faults, or the healed server would still be slow.
-  if (!latenesses_.empty()) return;
-  for (Thread& thread : threads) thread.late_until = std::min(thread.late_until, now());
+  latenesses_.erase(id);
+  // A delay must not outlast its fault, or the healed server would still be slow.
+  for (Thread& thread : threads) {
+    if (thread.late_by == id) thread.late_until = std::min(thread.late_until, now());
+  }
 }
 
 // Draws the delay of a thread that has just been woken. A signal ends the delay.
@@ -207,7 +208,9 @@ bool Scheduler::is_late(Thread& thread) {
       const bool is_hit = lateness.shared_name.empty()
                               ? lateness.numbers.contains(thread.number)
                               : shared_name_of(thread) == lateness.shared_name;
-      if (is_hit) thread.late_until = now() + lateness.delays.between(Duration{}, lateness.longest);
+      if (!is_hit) continue;
+      thread.late_until = now() + lateness.delays.between(Duration{}, lateness.longest);
+      thread.late_by = id;
     }
   }
   return thread.late_until > now() && !thread.is_signalled;

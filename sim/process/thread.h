@@ -130,6 +130,7 @@ struct Thread {
   Time last_turn{};
   bool was_woken = false;  // No delay has been drawn for that yet.
   Time late_until{};
+  std::string late_by;  // The id of the fault that has set `late_until`.
 
   std::optional<Call> call;          // The call at which the thread has stopped.
   Wait wait;                         // This is empty unless the thread is waiting.
