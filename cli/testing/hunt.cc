@@ -227,6 +227,13 @@ Result<harness::Options> hunt_plan_of(const HuntOptions& options) {
 
   plan.shard = TRY(shard_in(options.shard));
   plan.profiles = TRY(profiles_of(options));
+  for (const harness::Scenario& profile : plan.profiles) {
+    if (harness::has_episodes(profile) && !harness::allows_episodes(plan.strategy))
+      return Error(Errc::invalid_argument,
+                   fmt::format("--strategy {}: {} has episodes, which are always drawn at random; "
+                               "leave the option out",
+                               options.strategy, profile.name));
+  }
   plan.runs_max = options.runs;
   plan.until_first = options.first;
   plan.seed = options.seed;
@@ -352,7 +359,10 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
   };
 
   plan.on_long_run = [&](const harness::Attempt& attempt, const harness::HuntOutcome& run) {
-    const std::string without_finding = run.vacuous ? "tested nothing" : "valid";
+    const std::string without_finding = run.vacuous ? "tested nothing"
+                                        : run.has_failed_check
+                                            ? "valid, but the episodes ended early"
+                                            : "valid";
     progress.say(fmt::format(
         "{:5.0f} s  {}, seed {}: {}{}", progress.seconds(), attempt.scenario.name, attempt.seed,
         run.cost.episodes == 0
@@ -361,10 +371,10 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
         run.rule.empty() ? without_finding
                          : run.rule + ": " + run.sentence.substr(0, run.sentence.find('\n'))));
     if (run.rule.empty() || options.no_reports) return;
-    // Only the first run of a cause gets a report, and the profile alone cannot repeat the others.
+    // Only the first run of a cause gets a report, and the profile alone cannot replay the others.
     const std::string file = fmt::format("{}/failed/{}.toml", folder, attempt.seed);
     const Result<> saved = harness::save_attempt(file, attempt);
-    progress.say(saved ? fmt::format("         to repeat it: {} run {} --seed {} --allow-commands",
+    progress.say(saved ? fmt::format("         to replay it: {} run {} --seed {} --allow-commands",
                                      shell_quote(options.program.name), shell_quote(file),
                                      attempt.seed)
                        : saved.error().detail);

@@ -36,6 +36,7 @@ void list_fields(const JsonFields& field, WitnessSpan& it) {
 void list_fields(const JsonFields& field, RunOutcome& it) {
   field("failed", it.failed)("hash", it.hash)("reasons", it.reasons)("crash", it.crash);
   field("impact", it.impact)("unfired", it.unfired)("threads", it.threads);
+  field("has_failed_check", it.has_failed_check);
 }
 
 void list_fields(const JsonFields& field, TracedRequest& it) {

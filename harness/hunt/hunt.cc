@@ -137,8 +137,7 @@ class Hunt {
 
   // Sets `strategy` to the one that was used.
   Attempt plan(Profile& profile, Strategy& strategy) {
-    if (profile.has_programs) {
-      // Each episode has few families anyway, and a corpus of so few runs would lead nowhere.
+    if (profile.has_programs && allows_episodes(options_.strategy)) {
       const Scenario fitted = fitted_to_cost(*profile.scenario, profile.cost, profile.finished);
       if (has_episodes(fitted)) {
         strategy = Strategy::random;

@@ -27,6 +27,12 @@ enum class Strategy : std::uint8_t { mixed, random, swarm, novelty };
 inline constexpr std::array<std::string_view, 4> strategy_names{"mixed", "random", "swarm",
                                                                 "novelty"};
 
+/// Episodes are drawn at random. Each has few families anyway, and a corpus of so few runs would
+/// lead nowhere.
+constexpr bool allows_episodes(Strategy strategy) {
+  return strategy == Strategy::mixed || strategy == Strategy::random;
+}
+
 struct Options {
   std::vector<harness::Scenario> profiles;  // Each profile gets about the same share of the work.
   /// The causes that are already known. They are counted, but not reported again.

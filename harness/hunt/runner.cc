@@ -23,7 +23,8 @@ namespace faultline::harness {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RunCost, set_up_seconds, other_seconds, servers, restarts,
                                    episodes)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, cost, probes, events, simulated_ns, vacuous,
-                                   refusal, impact, statistics, symptoms, rule, sentence)
+                                   has_failed_check, refusal, impact, statistics, symptoms, rule,
+                                   sentence)
 
 namespace {
 
@@ -104,6 +105,7 @@ std::string result_of(const harness::RunResult& result, const Coverage& coverage
   outcome.events = result.events;
   outcome.simulated_ns = result.simulated.count();
   outcome.vacuous = result.outcome == harness::RunResult::Outcome::vacuous;
+  outcome.has_failed_check = result.has_failed_check;
   outcome.refusal = result.refusal;
   outcome.impact = result.log.impact;
   outcome.statistics = statistics_of(report_of(result), std::nullopt);

@@ -27,7 +27,8 @@ struct HuntOutcome {
   std::int64_t simulated_ns = 0;
   RunCost cost;
   bool vacuous = false;
-  std::string refusal;  // See RunResult.
+  bool has_failed_check = false;  // See RunResult.
+  std::string refusal;            // See RunResult.
   checkers::Impact impact;
   reports::Statistics statistics;
   // These fields mean the same as in Cause. They are empty unless the run failed.

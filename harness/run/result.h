@@ -85,7 +85,8 @@ struct RunResult {
   std::uint64_t events = 0;
   Duration simulated{};  // Includes the set-up.
   Duration set_up_time{};
-  std::uint64_t episodes = 0;  // Those that have begun.
+  std::uint64_t episodes = 0;     // Those that have begun.
+  bool has_failed_check = false;  // The check after the last of them has ended the workload.
   sim::RunLog trace;
 
   // Deployment::check() fills in whichever of these fields apply. The witness of a finding is a

@@ -345,7 +345,7 @@ void Run::run_episodes() {
     goes_on = passes_check();
   }
   workload_length_ = world.now() - began_;
-  has_failed_check_ = !goes_on;
+  result.has_failed_check = !goes_on;
   result.metrics.push_back({"episodes", "episodes", result.episodes});
 }
 
@@ -443,7 +443,7 @@ RunResult Run::conclude() {
             .sentence = "the system did not become ready"});
   report_history();
   const auto is_silent = [](const auto& rule) { return rule.second.findings.empty(); };
-  if (has_failed_check_ && std::ranges::all_of(broken_, is_silent)) {
+  if (result.has_failed_check && std::ranges::all_of(broken_, is_silent)) {
     const std::string why = "a check had failed, or the clients had not got going in time";
     if (result.episodes == 0)
       report({.anomaly = std::string(checkers::anomaly::vacuous),

@@ -215,7 +215,6 @@ class Run {
   bool is_watched_ = false;  // True from the start of the workload to the audit.
   bool is_set_up_ = false;
   bool is_over_ = false;
-  bool has_failed_check_ = false;  // That of an episode.
   bool has_checked_history_ = false;
 };
 

@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
-#include <map>
 #include "base/suggest.h"
 #include "harness/why/explainer.h"
 
@@ -67,7 +67,9 @@ bool RunOutcome::has(std::string_view rule) const {
 }
 
 RunOutcome outcome_of(const harness::RunResult& result) {
-  RunOutcome outcome{.hash = result.hash, .impact = result.log.impact};
+  RunOutcome outcome{.hash = result.hash,
+                     .impact = result.log.impact,
+                     .has_failed_check = result.has_failed_check};
   for (const checkers::Finding& finding : result.findings) {
     add_once(outcome.failed, finding.anomaly);
     add_once(outcome.reasons, Reason{finding.anomaly, finding.variant});

@@ -45,6 +45,7 @@ struct RunOutcome {
   std::vector<std::size_t> unfired{};
   /// The threads that each fault has made late, or an empty string. It is set like `unfired`.
   std::vector<std::string> threads{};
+  bool has_failed_check = false;  // See RunResult.
 
   bool has(std::string_view rule) const;
 };

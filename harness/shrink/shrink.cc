@@ -1,12 +1,13 @@
 #include "harness/shrink/shrink.h"
 
 #include <algorithm>
+#include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <utility>
 
-#include <deque>
 #include "base/random.h"
 #include "harness/run/run.h"
 #include "harness/scenario/sampling.h"
@@ -136,44 +137,72 @@ harness::Scenario tidied(harness::Scenario scenario) {
   return scenario;
 }
 
-// Returns the smallest of these that fails: the last episode alone, with any of a few seeds; the
-// last two, four and so on; all that have run. A run ends with the first episode that fails its
-// check, so the cause is mostly in the last one. Each late thread gets the name that was drawn for
-// it.
+// Returns the scenario in which each late thread has the name that was drawn for it. A draw depends
+// on what has run before, so a shorter run would get other threads.
+Scenario with_drawn_threads(Scenario scenario, const RunOutcome& outcome) {
+  for (std::size_t i = 0; i < outcome.threads.size(); ++i) {
+    if (!outcome.threads[i].empty()) scenario.faults[i].thread = outcome.threads[i];
+  }
+  return scenario;
+}
+
+// Returns the numbers of the episodes in which a fault was injected, in their order.
+std::vector<std::int64_t> episodes_with_faults(const Scenario& scenario,
+                                               const RunOutcome& outcome) {
+  std::set<std::int64_t> turns;
+  for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
+    if (std::ranges::count(outcome.unfired, i) == 0) turns.insert(scenario.faults[i].turn);
+  }
+  return {turns.begin(), turns.end()};
+}
+
+Scenario only_episodes(Scenario scenario, std::int64_t first, std::int64_t last) {
+  std::erase_if(scenario.faults,
+                [&](const FaultSpec& fault) { return fault.turn < first || fault.turn > last; });
+  return scenario;
+}
+
+// Returns how many of `turns` a run needs to fail. With the same seed, a run of the first episodes
+// is the beginning of the whole run, so a bisection finds the episode that has lost a record.
+std::size_t episodes_until_failure(const Scenario& scenario, std::uint64_t seed,
+                                   std::span<const std::int64_t> turns, ShrinkRuns& runs) {
+  std::size_t passing = 0;
+  std::size_t failing = turns.size();
+  while (failing - passing > 1) {
+    const std::size_t middle = (passing + failing) / 2;
+    (runs.fails(only_episodes(scenario, 0, turns[middle - 1]), seed) ? failing : passing) = middle;
+  }
+  return failing;
+}
+
+// Cuts off the episodes after the failure. Then returns the smallest of these that fails: the last
+// episode alone, with any of a few seeds; the last two, four and so on; all.
 std::pair<Scenario, std::uint64_t> cut_to_episodes(const Scenario& sampled, std::uint64_t seed,
                                                    const RunOutcome& failures, ShrinkRuns& runs) {
   constexpr std::uint64_t seeds_of_last_episode = 3;
-  Scenario fired = sampled;
-  fired.faults.clear();
-  std::vector<std::int64_t> turns;
-  for (std::size_t i = 0; i < sampled.faults.size(); ++i) {
-    if (std::ranges::count(failures.unfired, i) > 0) continue;
-    turns.push_back(sampled.faults[i].turn);
-  }
-  turns.erase(std::unique(turns.begin(), turns.end()), turns.end());
-  // An episode without a fault takes time, so only those after the end can go unnoticed.
-  for (std::size_t i = 0; i < sampled.faults.size(); ++i) {
-    if (turns.empty() || sampled.faults[i].turn > turns.back() + 1) continue;
-    fired.faults.push_back(sampled.faults[i]);
-    if (i < failures.threads.size() && !failures.threads[i].empty())
-      fired.faults.back().thread = failures.threads[i];
-  }
+  runs.show(sampled, "episodes");
+  const Scenario drawn = with_drawn_threads(sampled, failures);
+  std::vector<std::int64_t> turns = episodes_with_faults(sampled, failures);
+  // The run may have ended in an episode whose faults were still waiting for their probe.
+  std::int64_t last = turns.empty() ? -1 : turns.back() + 1;
+  const std::size_t needed =
+      failures.has_failed_check ? turns.size() : episodes_until_failure(drawn, seed, turns, runs);
+  const bool is_shortened = needed < turns.size();
+  turns.resize(needed);
+  if (is_shortened) last = turns.back();
+  const Scenario until_failure = only_episodes(drawn, 0, last);
 
   std::deque<Scenario> cuts;
   std::vector<Candidate> candidates;
   for (std::size_t kept = 1; kept < turns.size(); kept *= 2) {
-    Scenario& cut = cuts.emplace_back(fired);
-    std::erase_if(cut.faults, [&](const FaultSpec& fault) {
-      return fault.turn < turns[turns.size() - kept] || fault.turn > turns.back();
-    });
+    cuts.push_back(only_episodes(drawn, turns[turns.size() - kept], turns.back()));
     for (std::uint64_t i = 0; i < (kept == 1 ? seeds_of_last_episode : 1); ++i)
-      candidates.push_back({&cut, seed + i});
+      candidates.push_back({&cuts.back(), seed + i});
   }
-  candidates.push_back({&fired, seed});
-  runs.show(sampled, "episodes");
-  const std::optional<std::size_t> failing = runs.first_failing(candidates);
-  if (!failing) return {sampled, seed};
-  return {*candidates[*failing].scenario, candidates[*failing].seed};
+  if (!is_shortened) candidates.push_back({&until_failure, seed});
+  if (const std::optional<std::size_t> failing = runs.first_failing(candidates))
+    return {*candidates[*failing].scenario, candidates[*failing].seed};
+  return {is_shortened ? until_failure : sampled, seed};
 }
 
 using Fix = harness::Scenario (*)(harness::Scenario scenario);

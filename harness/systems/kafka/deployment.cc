@@ -83,11 +83,22 @@ bool KafkaDeployment::drive_workload() {
 bool KafkaDeployment::check_episode() {
   if (!servers_->await_ready()) return false;
   const Time healed = state_->now();
+  const Duration bound = catch_up_bound(run_.scenario);
+  // Right after the healing, the view may still show the cluster as it was before the faults.
+  const Time overdue = after(healed, bound / 2);
+  bool has_converged = false;
   const auto has_recovered = [&] {
-    return state_->view->not_converged().empty() && clients_->have_worked_since(healed);
+    const bool is_converged = state_->view->not_converged().empty();
+    has_converged = has_converged || (is_converged && state_->now() >= overdue);
+    return is_converged && clients_->have_worked_since(healed);
   };
-  return run_.wait_until(has_recovered, after(healed, catch_up_bound(run_.scenario))) &&
-         !suspects_failure(*state_);
+  if (run_.wait_until(has_recovered, after(healed, bound))) return !suspects_failure(*state_);
+
+  // A client that was only idle is no finding: a group may have nothing left to read.
+  if (run_.result.episodes > 0)
+    stall_ =
+        has_converged ? clients_->refused_writes(healed, overdue) : state_->view->not_converged();
+  return false;
 }
 
 void KafkaDeployment::stop_workload() {
@@ -119,6 +130,7 @@ void KafkaDeployment::check() {
 Evidence KafkaDeployment::evidence() const {
   return {.clients = *clients_,
           .not_converged = not_converged_,
+          .stall = stall_,
           .proof = {run_.began(), state_->now()},
           .set_up = is_set_up_,
           .lacks_server = lacks_server_};

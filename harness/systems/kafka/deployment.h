@@ -71,6 +71,7 @@ class KafkaDeployment : public Deployment {
   PropertyMonitor properties_;
   std::optional<ScenarioClients> clients_;
   LivenessFailure not_converged_;  // The reason why the cluster had not converged by the deadline.
+  LivenessFailure stall_;          // See Evidence.
   bool were_ready_ = false;
   bool is_set_up_ = false;
   bool lacks_server_ = false;

@@ -133,6 +133,7 @@ LivenessFailure missing_progress(const Scenario& scenario, const GroupLedger& le
             missing.partition};
   }
 
+  if (!evidence.stall.empty()) return after_healing(evidence.stall);
   if (const LivenessFailure required = ledger.missing_progress(); !required.empty())
     return after_healing(required);
   if (!evidence.clients.have_finished())

@@ -23,6 +23,8 @@ struct Evidence {
   LivenessFailure not_converged{};
   /// Why the surviving majority did not make the expected progress. Empty if it did.
   LivenessFailure core_failure{};
+  /// What the cluster had failed to do in time after an episode. Empty if there is nothing.
+  LivenessFailure stall{};
   /// Why the quorum can elect no leader, whatever the servers do. Empty if that was not observed.
   std::string lost_quorum{};
   checkers::Sighting proof;  // The period from the start of the workload to the deadline.

@@ -216,9 +216,11 @@ client::ClusterConfig RunState::application_config(const std::string& client_id,
   client::ClusterConfig config = cluster_config(client_id, request_timeout);
   config.on_refusal = [this, client_id](protocol::ApiKey request, protocol::ErrorCode code) {
     if (is_not_retried(request, code))
-      unexpected_error(client_id, fmt::format("fatal-error/{}", to_string(code)),
-                       fmt::format("{} got {}, which the Java client 3.3.1 does not retry",
-                                   protocol::to_string(request), to_string(code)));
+      unexpected_error(
+          client_id,
+          fmt::format("fatal-error/{}/{}", protocol::to_string(request), to_string(code)),
+          fmt::format("{} got {}, which the Java client 3.3.1 does not retry",
+                      protocol::to_string(request), to_string(code)));
   };
   if (spec.old_versions)
     sample_versions(config.connection, client_source(client_id).stream("versions"));

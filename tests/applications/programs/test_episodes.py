@@ -7,7 +7,14 @@ import re
 import pytest
 
 from applications.programs.test_broker_programs import cluster
-from applications.programs.test_server_programs import STUCK, WRITER, client, python, server
+from applications.programs.test_server_programs import (
+    STUCK,
+    WRITER,
+    client,
+    program,
+    python,
+    server,
+)
 from support.program import faultline
 
 pytestmark = [pytest.mark.ci, pytest.mark.usefixtures("folder")]
@@ -78,6 +85,16 @@ def test_no_thread_stays_late_after_the_fault():
     head = 'system = "programs"\nchecker = "set"\nchecks.tolerate = ["vacuous"]\nduration = "3s"\n'
     pathlib.Path("s.toml").write_text(head + fault + store + client(WRITER))
     assert "1 late_thread" in run(0, "s.toml").text
+
+
+def test_a_delay_ends_with_its_own_fault_while_another_goes_on():
+    late = 'kind = "late_thread", at = "1s", latency = "10h"'
+    faults = (
+        f'{{ {late}, thread = "#1", for = "1s" }}, {{ {late}, thread = "timer-a", for = "9s" }}'
+    )
+    run(0, scenario(f'duration = "5s"\nfault = [{faults}]'), "--out=out")
+    (history,) = pathlib.Path("out").glob("*/history.jsonl")
+    assert len(re.findall(r'"f":"add".*"type":"info"', history.read_text())) <= 1
 
 
 def test_only_the_named_threads_are_late():
@@ -164,7 +181,7 @@ def test_a_hunt_prints_a_finding_at_once_and_cuts_it_to_its_episode():
     hunt = faultline("hunt", "--focus", profile, *options, status=1)
     episodes = int(re.search(r"(\d+) episodes, server-exited: store-0", hunt.stderr)[1])
     assert episodes > 2
-    words = re.search(r"to repeat it: \S+ run (.*)", hunt.stderr)[1].split()
+    words = re.search(r"to replay it: \S+ run (.*)", hunt.stderr)[1].split()
     assert run(LIVENESS, *words, "--json").json["seeds"][0]["episodes"] == episodes
     (shrunk,) = pathlib.Path("hunt").glob("*/scenario.toml")
     assert shrunk.read_text().count("[[fault]]") == 1
@@ -173,6 +190,39 @@ def test_a_hunt_prints_a_finding_at_once_and_cuts_it_to_its_episode():
         "matches the report"
         in run(LIVENESS, shrunk.with_name("report.html"), "--allow-commands").text
     )
+
+
+# A restart loses all words.
+FORGETFUL = """
+import socket
+words, listener = [], socket.create_server(("", 7000))
+print("ready", flush=True)
+while True:
+    with listener.accept()[0] as peer:
+        words += map(int, peer.recv(99).split()[1:])
+        peer.sendall(f"{words}\\n".encode())
+"""
+READER = """
+{ echo read >&3; read words <&3; } 3<> /dev/tcp/store-0/7000
+echo '{"type":"invoke","f":"read"}'
+echo '{"type":"ok","f":"read","value":'$words'}'"""
+
+
+def test_a_loss_that_only_the_final_read_shows_is_cut_to_its_episode():
+    kinds = {turn: "kill" if turn == 2 else "clock_step" for turn in range(1, 13)}
+    faults = [f'{{ turn = {turn}, at = "0s", kind = "{kind}" }}' for turn, kind in kinds.items()]
+    head = 'system = "programs"\nchecker = "set"\nduration = "2m"\nepisodes.length = "1s"\n'
+    head += f"fault = [{', '.join(faults)}]\n"
+    clients = client(WRITER) + program("reader", "final", READER)
+    pathlib.Path("s.toml").write_text(head + server(python(FORGETFUL)) + clients)
+    faultline("hunt", "--focus=s.toml", "--runs=1", "--shrink-runs=7", "--jobs=1", status=1)
+    (shrunk,) = pathlib.Path("hunt").glob("*/scenario.toml")
+    assert re.findall(r"turn = (\d+)", shrunk.read_text()) == ["2"]
+
+
+def test_a_strategy_that_episodes_would_ignore_is_refused():
+    words = "--focus", scenario(EPISODES), "--strategy=novelty", "--runs=1"
+    assert "always drawn at random" in faultline("hunt", *words, status=2).stderr
 
 
 def test_each_profile_gets_a_report_of_its_own():
@@ -245,6 +295,25 @@ def test_a_run_whose_episodes_never_begin_has_tested_nothing():
     pathlib.Path("p.toml").write_text(text + cluster())
     settings = '--set=producer[0].topics=["orders"]', "--set=liveness.bound=3s"
     assert "no episode began" in run(1, "p.toml", *settings).text
+
+
+def test_a_broker_that_recovers_too_late_from_an_episode_has_made_no_progress():
+    # The second start says that it is ready, and then takes one and a half bounds.
+    slow = '[ ! -e /tmp/started ] || { echo " ready on "; sleep 15; }; : > /tmp/started'
+    kill = 'fault = [{ turn = 1, at = "0s", kind = "kill" }]\nliveness.bound = "10s"'
+    pathlib.Path("p.toml").write_text(KAFKA + kill + cluster(before=slow))
+    assert "10s after everything had healed" in run(LIVENESS, "p.toml").text
+
+
+def test_a_producer_that_is_idle_only_ends_the_episodes():
+    text = KAFKA.replace('"3s"', '"3m"').replace('"1s"', '"15s"')
+    text = text.replace('"100ms"', '["1s", "15s"]')
+    text += 'liveness.bound = "10s"\nchaos.pause.for = "1ms"'
+    pathlib.Path("p.toml").write_text(text + cluster())
+    assert (
+        "valid, but the episodes ended early"
+        in faultline("hunt", "--focus=p.toml", "--runs=1").stderr
+    )
 
 
 def test_a_targeted_fault_has_another_node_as_its_peer():

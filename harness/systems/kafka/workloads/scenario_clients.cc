@@ -135,6 +135,22 @@ bool ScenarioClients::have_worked_since(Time since) const {
          committed.size() == state_.spec.groups.size() + state_.spec.pipelines.size();
 }
 
+LivenessFailure ScenarioClients::refused_writes(Time since, Time overdue) const {
+  const checkers::LogHistory& history = state_.recorder.history();
+  LivenessFailure refused;
+  for (const checkers::LogOperation& one : history.operations) {
+    if (one.invoked < since || history.sent_by(one).empty()) continue;
+    if (one.told() == checkers::Outcome::ok) return {};
+    const bool is_open = one.completion_index == checkers::no_event;
+    if (!is_open && one.completed >= overdue && one.error != 0)
+      refused = {"writes",
+                 "no write had succeeded; the last error was: " + history.errors[one.error]};
+    if (is_open && one.invoked < overdue && refused.empty())
+      refused = {"writes", "no write had succeeded, and one was still waiting for its response"};
+  }
+  return refused;
+}
+
 void ScenarioClients::stop() {
   state_.stopping = true;
   stopped_at_ = state_.now();

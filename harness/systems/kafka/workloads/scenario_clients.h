@@ -6,6 +6,7 @@
 #include <deque>
 #include <string>
 
+#include "harness/systems/kafka/liveness_failure.h"
 #include "harness/systems/kafka/workloads/end_reader.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
 
@@ -36,6 +37,9 @@ class ScenarioClients {
   std::uint32_t senders() const { return senders_; }
   /// Returns whether a write and a commit of each group have begun since then, and succeeded.
   bool have_worked_since(Time since) const;
+  /// Returns a failure if no write that began after `since` has succeeded, and one of them has
+  /// failed after `overdue` or has been waiting since then.
+  LivenessFailure refused_writes(Time since, Time overdue) const;
   const FinalReads& reads() const { return reads_; }
   const EndReader& end_reader() const { return end_reader_; }
   Time stopped_at() const { return stopped_at_; }
