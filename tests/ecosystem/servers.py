@@ -62,7 +62,7 @@ def kafka(program, _folder):
 def kafka_releases(program, folder):
     """Runs one pair of the benchmark of releases."""
     script = servers.ROOT / "tests/bench/releases"
-    words = ["--program", program, "--state", folder, "--minutes", "10", "--json", "KAFKA-19888"]
+    words = ["--program", program, "--state", folder, "--json", "KAFKA-19888"]
     done = subprocess.run([sys.executable, script, *map(str, words)], stdout=subprocess.PIPE)
     expect(done.returncode == 0, "the benchmark of releases has failed")
     (bug,) = json.loads(done.stdout)

@@ -1,11 +1,12 @@
 """Hunts in the faulty releases of bugs.toml with the general profiles of examples/servers/kafka.
 
-A bug counts if a finding has its evidence, and the scenario of that finding does not show the
-evidence on the fixed release. That gets the same seed, and as many seeds as the hunt had made runs
-of that profile. Each hunt and each check is saved, and the next call goes on after the last.
+A bug counts if a failed run has its evidence, and that run's scenario does not show the evidence on
+the fixed release. The fixed release gets as many seeds as the hunt had needed in that profile. Each
+finished hunt and check is saved in --state, so you can interrupt the benchmark and call it again.
 """
 
 import argparse
+import hashlib
 import json
 import os
 import pathlib
@@ -18,6 +19,7 @@ import threading
 import time
 import tomllib
 
+from evidence import read, scenario_for_fixed_release, shows
 from processor_time import ProcessorTime
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
@@ -26,22 +28,19 @@ EXAMPLES = ROOT / "examples/servers"
 RUN = re.compile(r" *\d+ s  (?P<profile>\S+), seed (?P<seed>\d+): (?:(?P<episodes>\d+) episode)?")
 
 
-def shows(bug, report):
-    """Returns whether the report in this folder has the evidence of the bug."""
-    files = [report / "report.txt", report / "events.txt", *report.glob("logs/*")]
-    text = "".join(one.read_text(errors="replace") for one in files if one.exists())
-    if "evidence" in bug:
-        return re.search(bug["evidence"], text) is not None
-    verdict = report / "report.txt"
-    has_rule = verdict.exists() and re.search(bug["rule"], verdict.read_text())
-    return bool(has_rule and re.search(bug["needs"], text))
-
-
 class Bench:
     def __init__(self, options):
         self.options = options
         self.saved = options.state / "state.json"
         self.state = json.loads(self.saved.read_text()) if self.saved.exists() else {}
+        inputs = [options.program, *sorted((EXAMPLES / "kafka").glob("profiles/*.toml"))]
+        digest = hashlib.sha256(b"".join(one.read_bytes() for one in inputs)).hexdigest()
+        setting = [options.minutes, digest]
+        if self.remembered("setting", lambda: setting) != setting:
+            sys.exit(
+                f"{options.state} has results of another build, other profiles or other --minutes:"
+                " remove it, or name another --state"
+            )
 
     def remembered(self, key, compute):
         if key not in self.state:
@@ -74,14 +73,14 @@ class Bench:
         minutes = 0
         runs = []
 
-        def read():
+        def follow():
             for line in process.stderr:
                 if not line.startswith("progress"):
                     print(f"{release}: {line[:200].rstrip()}", file=sys.stderr, flush=True)
                 if run := RUN.match(line):
                     runs.append(run.groupdict() | {"minutes": minutes})
 
-        reader = threading.Thread(target=read)
+        reader = threading.Thread(target=follow)
         reader.start()
         try:
             reports = set()
@@ -91,33 +90,51 @@ class Bench:
                 if written != reports and all(any(shows(b, r) for r in written) for b in bugs):
                     break
                 reports = written
+            has_ended = process.poll() is not None
         finally:
             process.send_signal(signal.SIGINT)
             process.wait()
             reader.join()
-        if not runs:
-            sys.exit(f"the hunt in {release} has made no run")
+        if has_ended or not runs:
+            sys.exit(f"the hunt in {release} has ended with status {process.returncode}")
         return {"minutes": minutes, "runs": runs}
 
+    def run(self, release, scenario, seed, *more):
+        """Runs a scenario, and returns whether it has failed."""
+        command = [EXAMPLES / "with", "kafka", self.options.program, "run", scenario]
+        command += ["--seed", str(seed), "--no-shrink", "--allow-commands", *more]
+        done = subprocess.run(command, cwd=ROOT, capture_output=True, env=self.environment(release))
+        if done.returncode not in (0, 1, 3) or b"tested nothing" in done.stdout:
+            sys.exit(f"{release} has not run:\n{(done.stdout + done.stderr).decode()}")
+        return done.returncode != 0
+
+    def report_of(self, release, seed):
+        """Returns the folder of the report of a failed run. The hunt has written one only for the
+        first run of each symptom, and two bugs can have the same symptom."""
+        folder = self.options.state / release
+
+        def written():
+            pages = folder.glob("*/report.html")
+            return [
+                page.parent
+                for page in pages
+                if re.search(rf"^seed +{seed}$", read(page.with_suffix(".txt")), re.MULTILINE)
+            ]
+
+        if not written():
+            self.run(release, folder / f"failed/{seed}.toml", seed, "--out", folder)
+        return written()[0]
+
     def is_in_fixed(self, bug, report, seed, seeds):
-        self.fetch(bug["fixed"])
-        # The scenario of a report names the jars that it has run on.
-        text = (report / "scenario.toml").read_text()
-        other = text.replace(f"kafka-{bug['faulty']}", f"kafka-{bug['fixed']}")
-        assert other != text
         folder = self.options.state / f"{bug['ticket']}-fixed"
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir()
-        (folder / "fixed.toml").write_text(other)
+        scenario = folder / "fixed.toml"
+        scenario.write_text(scenario_for_fixed_release(bug, report))
         for one in range(seed, seed + seeds):
-            command = [self.options.program, "run", folder / "fixed.toml", "--seed", str(one)]
-            run = {"cwd": ROOT, "capture_output": True, "env": self.environment(bug["fixed"])}
-            done = subprocess.run([*command, "--no-shrink"], **run)
-            if done.returncode not in (0, 1, 3) or b"tested nothing" in done.stdout:
-                sys.exit(f"{bug['fixed']} has not run:\n{(done.stdout + done.stderr).decode()}")
-            # A line that a valid run prints too is no evidence, so one of those is kept as well.
-            if done.returncode != 0 or (one == seed and "evidence" in bug):
-                subprocess.run([*command, "--no-shrink", "--out", folder / str(one)], **run)
+            # A line that a valid run prints too is no evidence, so the first run is always kept.
+            if one == seed or self.run(bug["fixed"], scenario, one):
+                self.run(bug["fixed"], scenario, one, "--out", folder / str(one))
         return any(shows(bug, page.parent) for page in folder.glob("*/*/report.html"))
 
     def measure(self, bug, of_release):
@@ -125,27 +142,31 @@ class Bench:
             return {"result": f"cannot be seen without {bug['lacks']}"}
         release = bug["faulty"]
         hunt = self.remembered(release, lambda: self.hunt(release, of_release))
-        for index, run in enumerate(hunt["runs"]):
-            for scenario in (self.options.state / release).glob("*/scenario.toml"):
-                is_of_run = re.search(rf"\b{run['seed']}\b", scenario.read_text())
-                if not is_of_run or not shows(bug, scenario.parent):
-                    continue
-                seeds = sum(one["profile"] == run["profile"] for one in hunt["runs"][: index + 1])
-                arguments = bug, scenario.parent, int(run["seed"]), seeds
-                if self.remembered(bug["ticket"], lambda a=arguments: self.is_in_fixed(*a)):
-                    return {"result": "the fixed release shows it too"}
-                return {
-                    "result": "found",
-                    "minutes": run["minutes"],
-                    "report": str(scenario.parent),
-                }
         episodes = sum(int(run["episodes"] or 0) for run in hunt["runs"])
-        return {"result": f"not found in {hunt['minutes']:.0f} minutes and {episodes} episodes"}
+        result = f"not found in {hunt['minutes']:.0f} minutes and {episodes} episodes"
+        for index, run in enumerate(hunt["runs"]):
+            if not (self.options.state / release / f"failed/{run['seed']}.toml").exists():
+                continue
+            report = self.report_of(release, run["seed"])
+            if not shows(bug, report):
+                continue
+            seeds = sum(one["profile"] == run["profile"] for one in hunt["runs"][: index + 1])
+            arguments = bug, report, int(run["seed"]), seeds
+            key = f"{bug['ticket']} {run['seed']}"
+            if not self.remembered(key, lambda a=arguments: self.is_in_fixed(*a)):
+                return {"result": "found", "minutes": run["minutes"], "report": str(report)}
+            result = "the fixed release shows it too"
+        return {"result": result}
 
 
 def main():
     parser = argparse.ArgumentParser(prog="./dev bench releases", description=__doc__)
-    parser.add_argument("tickets", nargs="*", metavar="TICKET", help="or `blind` [all but those]")
+    parser.add_argument(
+        "tickets",
+        nargs="*",
+        metavar="TICKET",
+        help="such as KAFKA-16814, or a list of bugs.toml: `studied` or `blind` [studied]",
+    )
     parser.add_argument("--program", type=pathlib.Path, required=True, help=argparse.SUPPRESS)
     parser.add_argument("--minutes", type=float, default=20, help="of processor time [20]")
     parser.add_argument("--jobs", type=int, default=1, help="[1]")

@@ -1,0 +1,40 @@
+"""Decides whether a report shows the cause of a ticket. bugs.toml explains the keys."""
+
+import re
+
+EPISODE = re.compile(r"harness: begins episode (\d+)")
+
+
+def read(*files):
+    return "".join(one.read_text(errors="replace") for one in files if one.exists())
+
+
+def last_episode(report):
+    """Returns the number of the report's last episode, and the events from its beginning on."""
+    *_, number, events = ["", "", *EPISODE.split(read(report / "events.txt"))]
+    return number, events
+
+
+def shows(bug, report):
+    """Returns whether the report in this folder has all the evidence of the bug."""
+    verdict = read(report / "report.txt")
+    everything = verdict + read(report / "events.txt", *report.glob("logs/*"))
+    return bool(
+        re.search(rf"^verdict .*({bug.get('rule', '')})", verdict, re.MULTILINE)
+        and re.search(bug.get("line", ""), everything)
+        and ("late" not in bug or f"'{bug['late']}' late" in last_episode(report)[1])
+    )
+
+
+def scenario_for_fixed_release(bug, report):
+    """Returns the report's scenario with the other release. That one would draw other threads, so
+    the last episode names the thread that the bug needs."""
+    text = (report / "scenario.toml").read_text()
+    other = text.replace(f"kafka-{bug['faulty']}", f"kafka-{bug['fixed']}")
+    assert other != text
+    if "late" not in bug:
+        return other
+    fault = rf'kind = "late_thread"\n(id = .*\n)?turn = {last_episode(report)[0]}\n'
+    other, count = re.subn(fault, rf'\g<0>thread = "{bug["late"]}"\n', other)
+    assert count > 0
+    return other

@@ -1,0 +1,57 @@
+"""Tests what decides whether a bug counts in `./dev bench releases`."""
+
+import json
+import subprocess
+import sys
+
+import pytest
+
+from bench.releases.evidence import scenario_for_fixed_release, shows
+from bench.releases.processor_time import ProcessorTime
+from support.program import ROOT, faultline
+
+BUG = {"faulty": "4.3.0", "fixed": "4.3.1", "rule": "lost-commit", "late": "group-coordinat"}
+LATE = "broker-0: had its threads 'group-coordinat' late by up to 0.2 s\n"
+
+
+def report(folder, first, second, rule="lost-commit"):
+    (folder / "report.txt").write_text(f"verdict   safety violated: {rule}\nnot lost-commit\n")
+    events = f"harness: begins episode 1\n{first}harness: begins episode 2\n{second}"
+    (folder / "events.txt").write_text(events)
+    return folder
+
+
+def test_only_a_thread_that_was_late_in_the_last_episode_is_evidence(folder):
+    assert shows(BUG, report(folder, "", LATE))
+    assert not shows(BUG, report(folder, LATE, ""))
+
+
+def test_the_rule_has_to_be_in_the_verdict(folder):
+    assert not shows(BUG, report(folder, "", LATE, rule="duplicate"))
+
+
+def test_the_fixed_release_gets_the_thread_that_was_drawn(folder):
+    faults = [f'[[fault]]\nkind = "late_thread"\nid = "x"\nturn = {turn}\n' for turn in (1, 2)]
+    (folder / "scenario.toml").write_text("# kafka-4.3.0\n" + "".join(faults))
+    expected = f'# kafka-4.3.1\n{"".join(faults)}thread = "group-coordinat"\n'
+    assert scenario_for_fixed_release(BUG, report(folder, "", LATE)) == expected
+
+
+def test_results_are_resumed_only_with_the_same_limit(folder):
+    (folder / "program").write_text("a build")
+    words = ROOT / "tests/bench/releases", "--program=program", "--state=.", "KAFKA-16814"
+    bench = {"program": [sys.executable, "-B"]}
+    faultline(*words[:-1], "KAFKA-14296", **bench)
+    state = json.loads((folder / "state.json").read_text())
+    state["3.7.0"] = {"minutes": 20, "runs": [{"profile": "p", "seed": "1", "episodes": "7"}]}
+    (folder / "state.json").write_text(json.dumps(state))
+    assert "not found in 20 minutes and 7 episodes" in faultline(*words, **bench).stdout
+    assert "other --minutes" in faultline(*words, "--minutes=40", status=1, **bench).stderr
+
+
+def test_the_processor_time_includes_that_of_a_grandchild():
+    burn = "import sys, time\nwhile time.process_time() < 0.3: pass\nprint(flush=True)\nsys.stdin.read()"
+    command = ["sh", "-c", '"$0" -c "$1"; :', sys.executable, burn]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as shell:
+        shell.stdout.readline()
+        assert ProcessorTime(shell.pid).minutes() * 60 == pytest.approx(0.4, abs=0.2)
