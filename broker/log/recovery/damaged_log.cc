@@ -145,6 +145,7 @@ Result<LogGap> DamagedLog::gap_after(const SegmentInspection& inspection, File& 
   if (gap.end > gap.begin) return gap;
   // The gap is past the durable end, so only the damaged batch's header can give its number of
   // offsets.
+  gap.is_past_known_end = true;
   gap.end = bad && !bad->thinned ? gap.begin + bad->last_offset_delta + 1 : gap.begin + 1;
   return gap;
 }

@@ -37,6 +37,9 @@ struct LogGap {
   std::int32_t epoch_after = -1;
   /// True if no valid batch follows. The log may then have extended past `end`.
   bool ends_log = false;
+  /// True if the gap begins after the last offset that is known to have been written. Only the
+  /// bytes that are left in the file then suggest that a batch is missing.
+  bool is_past_known_end = false;
 };
 
 struct SegmentInspection {

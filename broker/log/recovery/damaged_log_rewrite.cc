@@ -161,7 +161,9 @@ Result<> DamagedLog::rewrite(const SegmentInspection& inspection, const Source& 
     for (const LogGap& gap : inspection.gaps) {
       TRY(draft.copy(*old, position, gap.position));
       const std::uint64_t before = draft.bytes();
-      TRY(fill(draft, gap, source));
+      // A misdirected write can leave the last batches in the middle of the file, and the rest then
+      // looks like one more. There was none if the known batches are as long as the whole file.
+      if (!gap.is_past_known_end || before < inspection.file.bytes) TRY(fill(draft, gap, source));
       const bool may_differ =
           !compacted || gap.ends_log || gap.end <= std::max(gap.begin, files_.checkpoint.log_start);
       if (!may_differ && draft.bytes() - before != gap.bytes)

@@ -246,6 +246,30 @@ TEST_CASE_METHOD(RefusedLog, "damaged log: a misdirected batch does not widen th
 }
 
 TEST_CASE_METHOD(RefusedLog,
+                 "damaged log: a misdirected copy of the last batches does not invent another") {
+  std::vector<std::uint8_t>& bytes = disk.bytes_of("t-0/" + segment_file_name(12));
+  for (const std::int64_t offset : {18, 20}) {
+    const Slice& batch = batches.emplace_back(make_batch(2, 20, 1000, 1));
+    protocol::BatchView::parse(batch)->stamp(offset, 2);
+    bytes.insert(bytes.end(), batch.bytes().begin(), batch.bytes().end());
+  }
+  known->end = 22;
+  const std::vector<std::uint8_t> good = all_bytes();
+
+  std::copy_n(bytes.end() - 2 * batch_bytes, 2 * batch_bytes, bytes.begin() + batch_bytes);
+  // The write has begun and ended inside other batches.
+  bytes[70] ^= 1;
+  bytes[3 * batch_bytes + 70] ^= 1;
+  const bool has_later_batch = GENERATE(false, true);
+  if (has_later_batch) bytes.resize(bytes.size() + batch_bytes, 1);
+  with_inspection([&](const DamagedLog& damaged, const SegmentInspection& inspection) {
+    REQUIRE(inspection.gaps.back().begin == 22);
+    CHECK(repair(damaged, inspection).has_error() == has_later_batch);
+  });
+  if (!has_later_batch) CHECK(all_bytes() == good);
+}
+
+TEST_CASE_METHOD(RefusedLog,
                  "damaged log: without its extent, good batches after a bad one still show that it "
                  "is not torn") {
   std::fill_n(disk.bytes_of(second_segment).begin(), batch_bytes, 0);
