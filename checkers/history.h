@@ -321,6 +321,9 @@ class HistoryRecorder {
   void set_partition(OperationId id, std::size_t index, PartitionIndex partition) {
     history_.records[history_.operations[id.value()].first_record + index].partition = partition;
   }
+  void set_process(OperationId id, std::int32_t process) {
+    history_.operations[id.value()].process = process;
+  }
   void set_rebalanced(OperationId id);
   void set_may_be_stale(OperationId id) { history_.operations[id.value()].may_be_stale = true; }
   void set_read_committed(OperationId id);

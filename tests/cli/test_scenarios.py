@@ -120,3 +120,15 @@ def test_the_corpus_of_histories_has_its_verdicts():
 def test_the_profile_of_kafka_agrees_with_recorded_runs_of_apache_kafka():
     bench = sys.executable, "-B", "-m", "bench.fidelity"
     faultline("--program", FAULTLINE, "--recorded", program=bench, cwd=ROOT / "tests")
+
+
+def test_a_send_that_outlives_its_producer_id_may_land_after_later_ones(folder):
+    """In one seed of eight the epochs begin at their limit, so a timeout discards the id."""
+    (folder / "s.toml").write_text("""
+duration = "3s"
+buggify = true
+topic = [{ name = "orders", partitions = 1 }]
+producer = [{ name = "w", every = "50ms", keys = 1, request_timeout = "300ms", delivery_timeout = "300ms" }]
+fault = [{ at = "500ms", kind = "hold_request", request = "Produce", node = "w-0", for = "1500ms" }]
+""")
+    run("s.toml", "--seeds", "1..150")

@@ -65,6 +65,10 @@ class Producer {
   /// Calls flush(). Afterwards send() fails. Records that are still pending at the deadline fail.
   ClientResult<> close(Time deadline);
 
+  /// Returns how often a partition has used up its epochs, and has gone on with another producer
+  /// id. Nothing fences the old id, so a record that has timed out may still land after later ones.
+  std::uint64_t discarded_ids() const { return discarded_ids_; }
+
  private:
   friend class TransactionalProducer;
 
@@ -173,6 +177,7 @@ class Producer {
   std::optional<std::int64_t> producer_id_;
   std::optional<Transaction> transaction_;
   bool asking_producer_id_ = false;
+  std::uint64_t discarded_ids_ = 0;
   Condition changed_;  // This condition is notified when the sender has work to do.
   std::uint32_t flushing_ = 0;
   bool closed_ = false;

@@ -140,6 +140,7 @@ void Producer::begin_epoch(Queue& queue) {
   if (numbering.producer_epoch == INT16_MAX) {
     queue.numbering.reset();
     producer_id_.reset();
+    ++discarded_ids_;
     return;
   }
   ++numbering.producer_epoch;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <deque>
 #include <memory>
+#include <set>
 #include <utility>
 
 #include "broker/client/producer/producer.h"
@@ -225,6 +226,7 @@ class ProducerLoad {
     sent.operation = transactions_ ? invoke_transaction(sent.records, attributes)
                                    : state_.recorder.invoke_send(process_, state_.now(),
                                                                  sent.records, attributes);
+    if (!transactions_) unsettled_.insert(sent.operation);
     if (!promises())
       state_.recorder.set_acks(sent.operation, static_cast<checkers::Acks>(acks_of(spec_.acks)));
 
@@ -309,6 +311,21 @@ class ProducerLoad {
     const Responses got = await_responses(sent);
     state_.recorder.complete_send(sent.operation, state_.now(), got.outcome, got.offsets,
                                   got.error);
+    if (got.outcome != Outcome::indefinite) unsettled_.erase(sent.operation);
+    detach_unfenced_sends();
+  }
+
+  // A new epoch fences the sends that have timed out, but a new producer id does not. Like the
+  // sends of a process that has crashed, they are then no longer ordered with any later one.
+  void detach_unfenced_sends() {
+    std::uint64_t discarded = 0;
+    for (const auto& producer : producers_) discarded += producer->discarded_ids();
+    if (std::exchange(discarded_ids_, discarded) == discarded) return;
+    for (const OperationId operation : std::exchange(unsettled_, {})) {
+      const std::int32_t process = state_.new_process(node_);
+      state_.idempotent_processes.push_back(process);
+      state_.recorder.set_process(operation, process);
+    }
   }
 
   // If the process ends before it has asked for the commit, the transaction is certainly aborted.
@@ -387,6 +404,8 @@ class ProducerLoad {
   std::optional<client::TransactionalProducer> transactions_;  // It replaces `producers_`.
   std::size_t turn_ = 0;                     // With a `rate`: the partition of the current send.
   std::vector<std::deque<Sent>> under_way_;  // With a `rate`: each partition's sends in flight.
+  std::set<OperationId> unsettled_;  // The sends that are in flight or have an unknown outcome.
+  std::uint64_t discarded_ids_ = 0;
   Semaphore slots_;
   TaskGroup sends_;
 };
