@@ -50,7 +50,8 @@ def test_results_are_resumed_only_with_the_same_limit(folder):
 
 
 def test_the_processor_time_includes_that_of_a_grandchild():
-    burn = "import sys, time\nwhile time.process_time() < 0.3: pass\nprint(flush=True)\nsys.stdin.read()"
+    burn = "import sys, time\nwhile time.process_time() < 0.3: pass\n"
+    burn += "print(flush=True)\nsys.stdin.read()"
     command = ["sh", "-c", '"$0" -c "$1"; :', sys.executable, burn]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as shell:
         shell.stdout.readline()

@@ -200,7 +200,7 @@ class Fixture:
             "timeout",
             TIMEOUT_SECONDS,
             "kcat",
-            *self.cluster.kcat_options,
+            *(self.cluster.kcat_options if self.cluster else ()),
             "-b",
             self.bootstrap,
             *arguments,
