@@ -73,6 +73,26 @@ checkers::LogPromises promises_of(RunState& state) {
   return promises;
 }
 
+// A record that no reader got, although one got a later record, is lost only if nobody may pass
+// over it. Without the partition's final read that is unknown if a reader begins in the middle, or
+// if retention may have deleted the record unseen.
+void excuse_unread_partitions(const RunState& state, checkers::LogPromises& promises) {
+  const auto may_seek = [](const Consumer& one) {
+    return one.start != StartAt::earliest || one.seek_every > 0s;
+  };
+  const auto begins_at_end = [&](const Members* group) {
+    return reset_of(state.scenario, *group) == StartAt::latest;
+  };
+  const bool may_pass_over = std::ranges::any_of(state.spec.consumers, may_seek) ||
+                             std::ranges::any_of(groups_of(state.scenario), begins_at_end);
+  for (const auto& [index, partition] : state.recorder.history().topic_partitions) {
+    if (state.read_to_end.contains(partition)) continue;
+    const RetentionLimits limits = retention_limits(state, partition.topic);
+    if (may_pass_over || (!state.sees_inside && (limits.age || limits.bytes)))
+      promises.retention.push_back({index, INT64_MAX, INT64_MAX});
+  }
+}
+
 checkers::Guarantees guarantees_of(const RunState& state, const checkers::LogPromises& promises,
                                    const Evidence& evidence) {
   checkers::Guarantees guarantees{.tolerated = promises.tolerated, .log = promises};
@@ -249,6 +269,7 @@ void collect_findings(RunState& state, const Evidence& evidence) {
   RunResult& result = run.result;
   const Scenario& scenario = state.scenario;
   checkers::LogPromises promises = promises_of(state);
+  if (!evidence.clients.reads().done) excuse_unread_partitions(state, promises);
 
   for (const auto& [node, life] : state.groups.members) {
     if (life.close_transaction) life.close_transaction();

@@ -141,6 +141,7 @@ struct RunState : WorkloadState {
   /// Retention or a request may have deleted the records below this offset.
   std::map<TopicPartition, std::int64_t> deleted_below;
   std::map<TopicPartition, std::int64_t> requested_below;  // As above, by a request alone.
+  std::set<TopicPartition> read_to_end;  // By a final read, which has also learned the log start.
   /// A response confirmed deletion up to this offset, so records below it must not be read again.
   std::map<TopicPartition, std::int64_t> gone_below;
   /// The settings of the topics that clients have made during the run, by topic. topic_values()

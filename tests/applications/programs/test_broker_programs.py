@@ -323,3 +323,26 @@ def test_an_admin_of_a_scenario_runs_each_conformance_test_once():
     scenario = 'like = "kafka-4"' + CLIENTS.replace("2s", "10m") + admin + cluster()
     (seed,) = run(0, saved(scenario), "--json").json["seeds"]
     assert seed["simulated_ns"] < 100e9
+
+
+@pytest.mark.parametrize(
+    "reader, config",
+    [
+        ('start = "latest"', ""),
+        ('every = "1500ms", max_bytes = 1', '"retention.ms" = 300, "segment.ms" = 100'),
+    ],
+)
+def test_without_a_final_read_a_record_that_nobody_asked_for_is_not_lost(reader, config):
+    text = f"""
+duration = "4s"
+liveness.bound = "5s"
+topic = [{{ name = "orders", partitions = 1, config = {{ {config} }} }}]
+producer = [{{ name = "writer", every = "50ms" }}]
+consumer = [{{ name = "reader", {reader} }}]
+fault = [
+  {{ at = "100ms", kind = "kill", node = "reader-0", restart_after = "1s" }},
+  {{ at = "3900ms", kind = "kill", node = "broker-0" }},
+]"""
+    text += cluster(before=FAILS_AT_RESTART.format("echo FATAL"))
+    pathlib.Path("s.toml").write_text(text + 'config."log.retention.check.interval.ms" = 100')
+    assert "lost-write" not in faultline("run", "s.toml", "--no-shrink", status=3).text

@@ -74,7 +74,9 @@ class CheckingReader final : public FinalReader {
   client::ClientResult<> on_end_reached(const TopicPartition& partition) override {
     if (compacted_copy(partition) != log_at_start_)
       return Error(Errc::closed, "the compacted log was replaced during the read");
-    return note_log_start(partition);
+    TRY(note_log_start(partition));
+    state_.read_to_end.insert(partition);
+    return {};
   }
 
   // These checks are skipped while other clients are active, because deletions and new records
