@@ -132,3 +132,15 @@ producer = [{ name = "w", every = "50ms", keys = 1, request_timeout = "300ms", d
 fault = [{ at = "500ms", kind = "hold_request", request = "Produce", node = "w-0", for = "1500ms" }]
 """)
     run("s.toml", "--seeds", "1..150")
+
+
+def test_a_batch_that_expires_in_its_queue_names_the_error_of_those_before_it(folder):
+    (folder / "s.toml").write_text("""
+duration = "3s"
+topic = [{ name = "orders", partitions = 1 }]
+producer = [{ name = "w", every = "10ms", in_flight = 50, request_timeout = "300ms", delivery_timeout = "1s" }]
+fault = [{ at = "500ms", kind = "disk_full", node = "broker-0", for = "2s" }]
+""")
+    run("s.toml", "--history=history.jsonl")
+    history = (folder / "history.jsonl").read_text()
+    assert "has passed; the last error was KAFKA_STORAGE_ERROR" in history

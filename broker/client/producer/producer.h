@@ -116,6 +116,7 @@ class Producer {
     std::uint64_t numbered = 0;  // The count of batches that have been numbered.
     /// The value of `batches_sent_` when this queue last sent a batch, or 0 if it has sent none.
     std::uint64_t sent = 0;
+    std::string last_error;  // Since the last acknowledgement. A batch that expires names it.
   };
 
   struct Addressed {

@@ -40,9 +40,11 @@ Time Producer::dispatch() {
     while (!queue.batches.empty() && !queue.batches.front()->in_flight &&
            queue.batches.front()->expires <= now) {
       Batch& late = *queue.batches.front();
-      finish(queue, late,
-             ClientError(Error(Errc::timed_out, "delivery.timeout.ms has passed"))
-                 .indefinite_if(late.maybe_appended));
+      std::string why = "delivery.timeout.ms has passed";
+      if (!queue.last_error.empty()) why += "; the last error was " + queue.last_error;
+      finish(
+          queue, late,
+          ClientError(Error(Errc::timed_out, std::move(why))).indefinite_if(late.maybe_appended));
     }
   }
 
@@ -292,6 +294,10 @@ void Producer::settle(Queue& queue, Batch& batch, ClientError error) {
   } else if (error.is_transport() && batch.attempts > 0) {
     --batch.attempts;  // No byte was written, so this attempt does not count.
   }
+  // The outcome of this attempt says nothing about the batches that wait behind it.
+  ClientError cause = error;
+  cause.definite = true;
+  queue.last_error = to_string(cause);
   if (error.wants_metadata()) cluster_.mark_stale(queue.partition.topic);
 
   const Time again = after(clock_.now(), cluster_.retry_delay(batch.attempts));
@@ -315,6 +321,7 @@ void Producer::settle(Queue& queue, Batch& batch, ClientError error) {
 void Producer::acknowledge(Queue& queue, Batch& batch, std::int64_t base_offset,
                            std::int64_t append_time_ms) {
   batch.in_flight = false;
+  queue.last_error.clear();
   const bool in_epoch =
       batch.number && queue.numbering && batch.number->same_epoch(*queue.numbering);
   if (in_epoch) {
