@@ -295,8 +295,8 @@ def share_starts(d):
     one = Member(q)
     one.fetch(None, max_records=4)
     one.acknowledge(None, (0, 1, RELEASE))
-    # Until the next fetch, the lag depends on whether a timer has noticed the new log start.
     q.delete_records(5)
+    q.lag("the lag")
     one.poll("fetched")
     one.poll("fetched again")
     one.acknowledge("deleted ones", (2, 3, ACCEPT))
