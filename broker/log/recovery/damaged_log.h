@@ -86,6 +86,10 @@ class DamagedLog {
   /// Returns empty batches that fill the gap from `offset` on, with one batch for each leader
   /// epoch.
   Slice fillers(const LogGap& gap, std::int64_t offset) const;
+  /// Asks `source` for the first batch of each gap, so that rewrite() does not copy the segment for
+  /// nothing.
+  /// Errors: as `source`.
+  Result<> check_source(const SegmentInspection& inspection, const Source& source) const;
   /// Rewrites the segment, filling its gaps from `source`. If the log is `compacted`, removed
   /// records must not come back, so the replacement for an interior gap must have the gap's exact
   /// size.

@@ -145,6 +145,16 @@ Result<> DamagedLog::fill(Draft& draft, const LogGap& gap, const Source& source)
   return {};
 }
 
+Result<> DamagedLog::check_source(const SegmentInspection& inspection, const Source& source) const {
+  for (const LogGap& gap : inspection.gaps) {
+    // Only the filled gaps before it show whether one past the known end needs a source.
+    if (gap.is_past_known_end && inspection.gaps.size() > 1) continue;
+    const std::int64_t first = std::max(gap.begin, files_.checkpoint.log_start);
+    if (first < gap.end) TRY(source(gap, first));
+  }
+  return {};
+}
+
 Result<> DamagedLog::rewrite(const SegmentInspection& inspection, const Source& source,
                              bool compacted) const {
   const std::string path = path_of(inspection.file.text());

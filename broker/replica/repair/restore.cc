@@ -245,13 +245,7 @@ Result<> Replicas::rewrite_gaps(const TopicIdPartition& id, const DamagedLog& lo
                                 const SegmentInspection& inspection, bool compacted) {
   if (inspection.is_whole()) return {};
   const DamagedLog::Source copy = batches_of_others(id, log);
-  // Check first that each gap has a source, so that the segment is not copied for nothing. Only
-  // the filled gaps before it show whether one past the known end needs a source.
-  for (const LogGap& gap : inspection.gaps) {
-    if (gap.is_past_known_end && inspection.gaps.size() > 1) continue;
-    const std::int64_t first = std::max(gap.begin, log.files().checkpoint.log_start);
-    if (first < gap.end) TRY(copy(gap, first));
-  }
+  TRY(log.check_source(inspection, copy));
   // An append that was under way may lie past the durable end. If the disk cannot read it, nobody
   // can tell, and the rewrite drops it like a torn write.
   if (inspection.unreadable && !inspection.gaps.empty() && inspection.gaps.back().ends_log)

@@ -43,6 +43,7 @@ struct RefusedLog : LogFixture {
           gap, offset,
           concatenate(std::span(batches).subspan(static_cast<std::size_t>(offset / 2))));
     };
+    TRY(damaged.check_source(inspection, copy));
     return damaged.rewrite(inspection, copy, false);
   }
 
