@@ -84,7 +84,8 @@ bool KafkaDeployment::check_episode() {
   if (!servers_->await_ready()) return false;
   const Time healed = state_->now();
   const Duration bound = catch_up_bound(run_.scenario);
-  // Right after the healing, the view may still show the cluster as it was before the faults.
+  // Even a fresh answer may list a replica that has stopped, until its leader notices that. So a
+  // stall is one that lasts through the second half of the bound.
   const Time overdue = after(healed, bound / 2);
   bool has_converged = false;
   const auto has_recovered = [&] {

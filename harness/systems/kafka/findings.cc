@@ -73,22 +73,28 @@ checkers::LogPromises promises_of(RunState& state) {
   return promises;
 }
 
+bool may_begin_in_middle(const Scenario& scenario, const std::string& topic) {
+  const auto may_seek = [&](const Consumer& one) {
+    return (one.topics.empty() || std::ranges::count(one.topics, topic) > 0) &&
+           (one.start != StartAt::earliest || one.seek_every > 0s);
+  };
+  const auto begins_at_end = [&](const Members* group) {
+    return std::ranges::count(topics_read_by(scenario, *group), topic) > 0 &&
+           reset_of(scenario, *group) == StartAt::latest;
+  };
+  return std::ranges::any_of(spec_of(scenario).consumers, may_seek) ||
+         std::ranges::any_of(groups_of(scenario), begins_at_end);
+}
+
 // A record that no reader got, although one got a later record, is lost only if nobody may pass
 // over it. Without the partition's final read that is unknown if a reader begins in the middle, or
 // if retention may have deleted the record unseen.
 void excuse_unread_partitions(const RunState& state, checkers::LogPromises& promises) {
-  const auto may_seek = [](const Consumer& one) {
-    return one.start != StartAt::earliest || one.seek_every > 0s;
-  };
-  const auto begins_at_end = [&](const Members* group) {
-    return reset_of(state.scenario, *group) == StartAt::latest;
-  };
-  const bool may_pass_over = std::ranges::any_of(state.spec.consumers, may_seek) ||
-                             std::ranges::any_of(groups_of(state.scenario), begins_at_end);
   for (const auto& [index, partition] : state.recorder.history().topic_partitions) {
     if (state.read_to_end.contains(partition)) continue;
     const RetentionLimits limits = retention_limits(state, partition.topic);
-    if (may_pass_over || (!state.sees_inside && (limits.age || limits.bytes)))
+    if (may_begin_in_middle(state.scenario, partition.topic) ||
+        (!state.sees_inside && (limits.age || limits.bytes)))
       promises.retention.push_back({index, INT64_MAX, INT64_MAX});
   }
 }

@@ -346,3 +346,54 @@ fault = [
     text += cluster(before=FAILS_AT_RESTART.format("echo FATAL"))
     pathlib.Path("s.toml").write_text(text + 'config."log.retention.check.interval.ms" = 100')
     assert "lost-write" not in faultline("run", "s.toml", "--no-shrink", status=3).text
+
+
+def test_without_a_final_read_the_reader_of_another_topic_excuses_no_loss():
+    text = """
+duration = "4s"
+liveness.bound = "5s"
+topic = [{ name = "orders", partitions = 1 }, { name = "clicks", partitions = 1 }]
+producer = [{ name = "writer", every = "50ms" }]
+consumer = [
+  { name = "reader", topics = ["orders"] },
+  { name = "other", topics = ["clicks"], start = "latest" },
+]
+fault = [
+  { at = "0s", kind = "kill", node = "reader-0", restart_after = "3s" },
+  { at = "300ms", kind = "restore_backup", node = "broker-0", for = "500ms", restart_after = "50ms" },
+  { at = "3900ms", kind = "kill", node = "broker-0" },
+]"""
+    third_start_fails = "echo >> /tmp/starts; [ $(wc -l < /tmp/starts) -lt 3 ] || exit 1"
+    assert "lost-write" in text_of(1, text + cluster(before=third_start_fails))
+
+
+# Gives the first InitProducerId the error REQUEST_TIMED_OUT.
+TIMING_OUT_PROXY = """
+import socket, threading
+keys = {22}
+def frames(end):
+    with end.makefile("rb") as stream:
+        while size := stream.read(4):
+            yield bytearray(size + stream.read(int.from_bytes(size, "big")))
+def serve(client):
+    with client, socket.create_connection((socket.gethostname(), 9094)) as broker:
+        responses = frames(broker)
+        for request in frames(client):
+            broker.sendall(request)
+            response = next(responses)
+            if request[5] in keys and response[13:15] == bytes(2):
+                keys.remove(request[5])
+                response[14] = 7
+            client.sendall(response)
+listener = socket.create_server(("", 9092))
+while True:
+    threading.Thread(target=serve, args=[listener.accept()[0]]).start()
+"""
+
+
+def test_an_error_that_would_end_a_java_client_is_a_failure_of_its_request():
+    listeners = "--set listeners=PLAINTEXT://{{name}}:9094,CONTROLLER://{{name}}:9093"
+    listeners += " --set advertised.listeners=PLAINTEXT://{{name}}:9092"
+    broker = cluster(before=f"python3 -S -c '{TIMING_OUT_PROXY}' &", options=listeners)
+    scenario = saved(CLIENTS.replace('"100ms"', '"100ms", transactional = true') + broker)
+    assert '"fatal-error/InitProducerId/REQUEST_TIMED_OUT"' in run(3, scenario, "--json").stdout

@@ -305,6 +305,13 @@ def test_a_broker_that_recovers_too_late_from_an_episode_has_made_no_progress():
     assert "10s after everything had healed" in run(LIVENESS, "p.toml").text
 
 
+def test_a_replica_that_returns_too_late_from_an_episode_has_made_no_progress():
+    slow = '[ ! -e /tmp/started ] || { echo " ready on "; sleep 15; }; : > /tmp/started'
+    kill = 'fault = [{ turn = 1, at = "0s", kind = "stop" }]\nliveness.bound = "10s"'
+    pathlib.Path("p.toml").write_text(KAFKA + kill + cluster(3, before=slow))
+    assert "has 2 of 3 replicas in sync" in " ".join(run(LIVENESS, "p.toml").text.split())
+
+
 def test_a_producer_that_is_idle_only_ends_the_episodes():
     text = KAFKA.replace('"3s"', '"3m"').replace('"1s"', '"15s"')
     text = text.replace('"100ms"', '["1s", "15s"]')
