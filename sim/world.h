@@ -100,7 +100,7 @@ class World {
   /// Ends the process only: machine, kernel and page cache go on.
   void kill(NodeId node);
   /// Starts the process again after `delay`, and restores power if needed. Has no effect if the
-  /// process is running at that time.
+  /// process is running at that time, or has been started since this call.
   void restart(NodeId node, Duration delay);
   /// Stops the process without ending it, as SIGSTOP does; its kernel goes on.
   void pause(NodeId node);
@@ -164,6 +164,8 @@ class World {
   void fail_next_sync_dir(NodeId node, std::string path);
   void fail_next_write(NodeId node, std::string path);
   void stall_disk(NodeId node, Duration duration);
+  /// Ends the stalls of the disk early.
+  void end_disk_stall(NodeId node);
   /// Passing `false` also repairs the disk after a failed directory operation.
   void set_read_only(NodeId node, bool read_only);
   /// Flips a stored bit in a file whose path contains `path`. Returns: whether there was a bit to

@@ -30,9 +30,10 @@ void World::kill(NodeId node) {
 }
 
 void World::restart(NodeId node, Duration delay) {
-  schedule(after(now(), delay), [this, node] {
+  schedule(after(now(), delay), [this, node, starts = state_->node(node).incarnation()] {
     Node& machine = state_->node(node);
-    if (machine.running()) return;
+    // If it has been started meanwhile and is down again, that is for a fault with its own delay.
+    if (machine.running() || machine.incarnation() != starts) return;
     if (machine.state() == Node::State::crashed) state_->internet.power_back(node);
     state_->close_fault(FaultKind::crash, node);
     state_->close_fault(FaultKind::kill, node);
@@ -199,9 +200,19 @@ void World::stall_disk(NodeId node, Duration duration) {
   state_->node(node).disk().stall_until(after(now(), duration));
 }
 
+void World::end_disk_stall(NodeId node) {
+  FaultLog& faults = state_->kernel.faults;
+  for (std::size_t i = 0; i < faults.events().size(); ++i) {
+    const FaultEvent& fault = faults.events()[i];
+    if (fault.kind == FaultKind::disk_stall && fault.node == node && fault.end > now())
+      faults.finish(i, now());
+  }
+  state_->node(node).disk().end_stall();
+}
+
 void World::set_read_only(NodeId node, bool read_only) {
-  if (read_only)
-    state_->kernel.fault(FaultKind::metadata_error, node, no_node, no_deadline, "read-only");
+  state_->close_fault(FaultKind::metadata_error, node);
+  if (read_only) state_->open_fault(FaultKind::metadata_error, node, "read-only");
   state_->node(node).disk().set_read_only(read_only);
 }
 

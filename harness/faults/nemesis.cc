@@ -629,7 +629,13 @@ void Nemesis::heal() {
 
 void Nemesis::end_faults() {
   waiting_.clear();
-  while (!in_force_.empty()) end(in_force_.back());
+  while (!in_force_.empty()) {
+    const std::size_t index = in_force_.back();
+    if (scenario_.faults[index].kind == FaultKind::disk_stall) {
+      for (const std::string& name : active_[index].nodes) world_.end_disk_stall(id_of(name));
+    }
+    end(index);
+  }
   world_.heal_all();
   for (const auto& [name, id] : nodes_) world_.restart(id, Duration{});
 }

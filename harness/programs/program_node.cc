@@ -249,6 +249,7 @@ void ProgramNode::await_readiness(Env& env) {
 
   state_ = State::ready;
   was_ever_ready_ = true;
+  ready_start_began_ = start_->began;
   failed_start_ = nullptr;
   run_.events.add("program.ready", "is ready", {},
                   start_count_ == 1 ? Weight::detail : Weight::notable);
@@ -274,9 +275,15 @@ void ProgramNode::on_exit(const sim::process::Exit& exit) {
 
   // Report only the first unexplained exit. A server that never became ready is reported by
   // ServerPrograms instead.
-  if (!hooks_.is_under_test || !was_ever_ready_ || std::exchange(has_exited_in_service_, true))
+  if (!hooks_.is_under_test || !was_ever_ready_ || has_reported_exit_) return;
+  // An error of the disk stops being an excuse once a later start has become ready. Damaged files
+  // may be read at any time.
+  if (has_had_fault(run_.world, id_, ready_start_began_, is_of_disk)) return;
+  has_reported_exit_ = true;
+  if (is_damaged()) {
+    run_.result.exemptions.push_back({"the exits of " + name_, "its files were damaged"});
     return;
-  if (is_damaged_ || has_had_fault(run_.world, id_, Time{}, is_of_disk)) return;
+  }
   run_.report(
       {.anomaly = std::string(checkers::anomaly::server_exited),
        .sentence = (run_.faults_begun() == 0 ? "without any fault, " : "") + failure_reason(),

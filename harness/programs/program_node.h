@@ -90,6 +90,8 @@ class ProgramNode {
   bool is_damaged() const;
   /// Returns whether the running process may have seen damage, or an error of its disk.
   bool has_met_disk_fault() const;
+  /// Ends a fault that is still stopping the program: it starts again as soon as it has ended.
+  void heal() { restart_after_stop_ = {}; }
   /// Notes a change of the files that the simulated disk does not know as a fault.
   void mark_damaged() { is_damaged_ = true; }
   bool has_script_waiting() const { return !scripts_.empty(); }
@@ -159,10 +161,11 @@ class ProgramNode {
   std::string fatal_line_;  // The last fatal line that the current process printed.
   std::deque<std::pair<std::string, std::string>> scripts_;  // See run_before_start().
   Duration restart_after_stop_{};
+  Time ready_start_began_{};  // Of the last start that became ready.
   bool is_damaged_ = false;
   bool awaits_line_ = false;
   bool was_ever_ready_ = false;
-  bool has_exited_in_service_ = false;  // Whether it has failed after it had once been ready.
+  bool has_reported_exit_ = false;
   bool is_last_start_ = false;
 };
 

@@ -95,8 +95,25 @@ std::uint32_t SimDisk::submit(Operation&& operation, const Delay& time, std::uin
     free_at_ = starts;
   }
 
-  kernel_.at(starts + takes, EventKind::disk, host_.id.value(), slot);
+  complete_at(slot, starts + takes, stalled_until_);
   return slot;
+}
+
+void SimDisk::complete_at(std::uint32_t slot, Time due, Time stalled_until) {
+  operations_[slot].due = due;
+  operations_[slot].stalled_until = stalled_until;
+  kernel_.at(due, EventKind::disk, host_.id.value(), slot);
+}
+
+void SimDisk::end_stall() {
+  const Time now = kernel_.now;
+  if (stalled_until_ > now) stall_until(now);
+  free_at_ = std::min(free_at_, now);
+  for (std::uint32_t slot = 0; slot < operations_.size(); ++slot) {
+    const Operation& operation = operations_[slot];
+    if (operation.in_use && !operation.done && operation.stalled_until > now)
+      complete_at(slot, now + (operation.due - operation.stalled_until), now);
+  }
 }
 
 /// Waits for the operation in `slot`. After a success the caller must release the slot. After a
@@ -135,10 +152,9 @@ void SimDisk::release(std::uint32_t slot) {
 
 void SimDisk::on_done(std::uint32_t slot) {
   Operation& operation = operations_[slot];
-  if (kernel_.now < stalled_until_ && !operation.dead) {
-    kernel_.at(stalled_until_, EventKind::disk, host_.id.value(), slot);
-    return;
-  }
+  if (!operation.in_use || operation.done || operation.due > kernel_.now) return;
+  if (kernel_.now < stalled_until_ && !operation.dead)
+    return complete_at(slot, stalled_until_, stalled_until_);
   if (!operation.dead) perform(operation);
   operation.done = true;
   if (!operation.waited_for) {

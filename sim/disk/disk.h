@@ -54,6 +54,8 @@ class SimDisk final : public Disk {
     catch_up_all();
     stalled_until_ = until;
   }
+  /// Lets the operations go on that a stall holds back.
+  void end_stall();
   /// The next sync of a file whose path contains `path` fails.
   void fail_next_sync(std::string path) { failing_sync_ = std::move(path); }
   /// The next sync of the directory `path` ("" is the root) fails, and the disk is read-only from
@@ -121,6 +123,8 @@ class SimDisk final : public Disk {
     bool dead = false;  // A dead operation has no effect, for example after a power loss.
     Fiber* waiter = nullptr;
     bool waited_for = false;
+    Time due{};            // An earlier event of this slot is void.
+    Time stalled_until{};  // The end of the stall that `due` includes.
     std::shared_ptr<Inode> inode{};
     OpenMode mode = OpenMode::read;
     std::string path{};
@@ -142,6 +146,7 @@ class SimDisk final : public Disk {
   };
 
   bool refused() const;
+  void complete_at(std::uint32_t slot, Time due, Time stalled_until);
   void announce(const Erasure& erasure) const;
   std::uint32_t submit(Operation&& operation, const Delay& time, std::uint64_t bytes);
   /// Waits for an operation and returns its error. The slot belongs to the caller until release().
