@@ -170,9 +170,11 @@ std::string Scheduler::shared_name_of(Thread& thread) const {
 std::vector<ThreadName> Scheduler::threads_at_work(Duration within) {
   std::vector<ThreadName> names;
   for (Thread& thread : threads) {
-    if (thread.number != 0 && thread.state != Thread::State::ended &&
-        env_.clock.now() - thread.last_turn <= within)
-      names.push_back({shared_name_of(thread), thread.number});
+    if (thread.number == 0 || thread.state == Thread::State::ended ||
+        env_.clock.now() - thread.last_turn > within)
+      continue;
+    thread.shared_name.reset();  // It may have renamed itself.
+    names.push_back({shared_name_of(thread), thread.number});
   }
   return names;
 }
@@ -209,7 +211,9 @@ bool Scheduler::is_late(Thread& thread) {
                               ? lateness.numbers.contains(thread.number)
                               : shared_name_of(thread) == lateness.shared_name;
       if (!is_hit) continue;
-      thread.late_until = now() + lateness.delays.between(Duration{}, lateness.longest);
+      const auto until = now() + lateness.delays.between(Duration{}, lateness.longest);
+      if (until <= thread.late_until) continue;
+      thread.late_until = until;
       thread.late_by = id;
     }
   }
