@@ -282,6 +282,8 @@ void print_hunt(const TestProgram& program, const harness::Tally& tally, const s
       conditions.push_back(
           {"checked", fmt::format("{} operations for linearizability", set.count)});
   }
+  if (tally.statistics.faults.empty() && tally.causes.empty())
+    conditions.push_back({"injected", "nothing"});
   fmt::print("{}", reports::rows_text(conditions));
 
   // A hunt that stopped at its first finding has not looked for the other probes.
@@ -293,6 +295,7 @@ void print_hunt(const TestProgram& program, const harness::Tally& tally, const s
         fmt::print("  {:<28}{}\n", probe->name, probe->meaning);
     }
   }
+  for (const std::string& of_program : missed) fmt::print("  {}\n", of_program);
 
   for (const harness::Cause& cause : tally.causes) print_hunted_cause(cause, folder);
   const std::size_t count = tally.causes.size();
@@ -359,10 +362,11 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
   };
 
   plan.on_long_run = [&](const harness::Attempt& attempt, const harness::HuntOutcome& run) {
-    const std::string without_finding = run.vacuous ? "tested nothing"
-                                        : run.has_failed_check
-                                            ? "valid, but the episodes ended early"
-                                            : "valid";
+    const std::string without_finding =
+        run.vacuous                     ? "tested nothing"
+        : run.has_failed_check          ? "valid, but the episodes ended early"
+        : run.statistics.faults.empty() ? "valid, but no fault was injected"
+                                        : "valid";
     progress.say(fmt::format(
         "{:5.0f} s  {}, seed {}: {}{}", progress.seconds(), attempt.scenario.name, attempt.seed,
         run.cost.episodes == 0

@@ -151,11 +151,12 @@ std::string groups_text(const NodeGroups& groups) {
   return texts.empty() ? "all nodes" : listed(texts);
 }
 
-std::string suffered(const FaultSpec& fault, Duration left) {
+std::string suffered(const FaultSpec& fault, Duration left, std::string_view period) {
   std::string text = verb_of(fault);
   if (fault.lasts)
-    text += fault.lasts->low > left ? " for the last " + in_seconds(left) + " of the workload"
-                                    : " for " + in_seconds(fault.lasts->low);
+    text += fault.lasts->low > left
+                ? fmt::format(" for the last {} of {}", in_seconds(left), period)
+                : " for " + in_seconds(fault.lasts->low);
   if (fault.request.empty() || holds_message(fault.kind)) return text;
   return fmt::format("{} ({} '{}')", text, fault.when.substr(0, fault.when.find(' ')),
                      fault.request);

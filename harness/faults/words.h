@@ -21,9 +21,10 @@ std::string listed(const std::vector<std::string>& names);
 /// Formats the other end of a link, as named by a fault.
 std::string peer_text(const std::string& peer);
 /// Describes what happened to the node that `fault` hit: "was cut off from broker-1 for 2 s".
-/// `left` is the time until the end of the workload.
+/// `left` is the time until the end of `period`, at which all faults end.
 /// Requires: the fault was sampled.
-std::string suffered(const FaultSpec& fault, Duration left);
+std::string suffered(const FaultSpec& fault, Duration left,
+                     std::string_view period = "the workload");
 
 /// Returns a text such as "[broker-0] and [broker-1, broker-2]", or "all nodes" if there are no
 /// groups.

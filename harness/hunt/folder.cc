@@ -116,6 +116,7 @@ Tally inherited_tally(const fs::path& folder, std::span<const harness::Scenario>
 
   const Result<Tally> last = load_tally(folder);
   if (!last || last->profiles != tally.profiles) return tally;
+  tally.last_hunt = hash_text(tally_json(*last), hash);
   for (const Cause& cause : last->causes) {
     if (const Result<bool> again = fails_again(profiles, folder, cause); again && *again)
       tally.causes.push_back(cause);

@@ -449,6 +449,9 @@ RunResult Run::conclude() {
       report({.anomaly = std::string(checkers::anomaly::vacuous),
               .sentence = "no episode began, because " + why});
     result.omissions.push_back({"the episodes ended early", why, true});
+  } else if (is_set_up_ && has_episodes(scenario) && scenario.faults.empty() && broken_.empty()) {
+    report({.anomaly = std::string(checkers::anomaly::vacuous),
+            .sentence = "no episode began, because there is no fault for one"});
   }
 
   for (auto& [rank, rule] : broken_) {

@@ -102,6 +102,8 @@ class FaultSampler {
       if (restarts_server(one)) restarts.push_back(one);
       return restarts_server(one);
     });
+    if (scenario_.episodes.restarts && scenario_.episodes.restarts->numerator == 0)
+      restarts.clear();
     if (others.empty() && restarts.empty()) return;
 
     std::int64_t turn = 0;

@@ -113,6 +113,10 @@ class ScenarioChecker {
                       "a bound needs a workload of a fixed length, and [episodes] has none");
     }
     const Chaos& chaos = scenario_.chaos;
+    for (const auto& [name, family] : chaos.families) {
+      if (family.delay && family.delay->low >= episodes.length)
+        problems_.add("chaos." + name + ".delay", "expected less than episodes.length");
+    }
     if (chaos != Chaos{.families = chaos.families})
       problems_.add(
           "chaos",

@@ -19,11 +19,12 @@ namespace {
 // A request is late if it takes longer than the network's maximum latency times this factor.
 constexpr int late_factor = 4;
 
-RunEvent fault_event(const FaultSpec& fault, const std::string& node, Duration time_left) {
+RunEvent fault_event(const FaultSpec& fault, const std::string& node, Duration time_left,
+                     std::string_view period) {
   const FaultInfo& info = info_of(fault.kind);
   return {.kind = "fault." + std::string(info.name),
           .node = has_target(fault.kind, fault) ? node : "",
-          .text = suffered(fault, time_left),
+          .text = suffered(fault, time_left, period),
           .subjects = {fault_subject(fault.id)},
           .role = RunEvent::Role::fault};
 }
@@ -95,7 +96,9 @@ RecordedRun record_in_this_process(const Scenario& scenario, std::uint64_t seed,
                                    const std::function<bool(Time)>& keeps_message) {
   RunRecord record;
   RunOptions options = watching;
+  Time episode_began{};
   const EventListener listener = options.on_event = [&](RunEvent event) {
+    if (event.kind == "episode.begins") episode_began = event.at;
     if (watching.on_event) watching.on_event(event);
     insert_by_time(record.events, std::move(event));
   };
@@ -122,10 +125,12 @@ RecordedRun record_in_this_process(const Scenario& scenario, std::uint64_t seed,
     capture.emplace(built, reports::CaptureOptions{decoder, Time{}, keeps_message, on_abandoned});
   };
   options.on_injection = [&](const FaultSpec& fault, const std::string& node) {
-    const Duration left = has_episodes(scenario)
-                              ? Duration::max()
-                              : Time(record.set_up_time + scenario.duration) - world->now();
-    EventLog(*world, listener).add(fault_event(fault, node, left));
+    const bool is_in_episode = has_episodes(scenario);
+    const Time end = is_in_episode ? after(episode_began, scenario.episodes.length)
+                                   : Time(record.set_up_time + scenario.duration);
+    EventLog(*world, listener)
+        .add(fault_event(fault, node, end - world->now(),
+                         is_in_episode ? "its episode" : "the workload"));
   };
 
   decoder = explainer_of(scenario).add_event_sources(options, scenario);

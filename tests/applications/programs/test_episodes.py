@@ -220,6 +220,110 @@ def test_a_loss_that_only_the_final_read_shows_is_cut_to_its_episode():
     assert re.findall(r"turn = (\d+)", shrunk.read_text()) == ["2"]
 
 
+def episodes(*faults, length="2s"):
+    """Returns the head of a scenario in which each of `faults` has an episode."""
+    tables = [f'{{ turn = {turn}, at = "0s", {keys} }}' for turn, keys in enumerate(faults, 1)]
+    return f'duration = "100s"\nepisodes.length = "{length}"\nfault = [{", ".join(tables)}]\n'
+
+
+def with_store(head, script):
+    text = f'system = "programs"\nchecker = "set"\nchecks.tolerate = ["vacuous"]\n{head}'
+    pathlib.Path("s.toml").write_text(text + server(script) + client(WRITER))
+    return "s.toml"
+
+
+def events_of(status, file):
+    run(status, file, "--out=out")
+    return next(pathlib.Path("out").glob("*/events.txt")).read_text()
+
+
+# Syncs each word, and ends if that fails. Its worker has the race of RACY.
+SYNCING = RACY.replace(
+    "        peer.sendall", "        os.write(log, word); os.fsync(log)\n        peer.sendall"
+)
+SYNCING = 'import os; log = os.open("words", os.O_CREAT | os.O_WRONLY | os.O_APPEND)' + SYNCING
+SYNCING_STORE = "cd {{data}}; " + python(SYNCING) + " named"
+LATE_WORKER = 'kind = "late_thread", thread = "worker-", for = "2s"'
+
+
+@pytest.mark.parametrize("kind", ["disk_full", "read_only"])
+def test_an_error_of_the_disk_excuses_no_crash_in_a_later_episode(kind):
+    head = episodes(f'kind = "{kind}", for = "1s"', 'kind = "clock_step"', LATE_WORKER)
+    assert "FATAL the word is missing" in run(LIVENESS, with_store(head, SYNCING_STORE)).text
+
+
+def test_a_stall_of_the_disk_ends_with_its_episode():
+    run(0, with_store(episodes('kind = "disk_stall", for = "forever"'), SYNCING_STORE))
+
+
+def test_a_server_that_is_still_stopping_at_the_end_of_its_episode_starts_again():
+    slow = f"trap 'sleep 3; exit 0' TERM; ({SYNCING_STORE}) & wait"
+    run(0, with_store(episodes('kind = "stop", restart_after = "forever"'), slow))
+
+
+def test_the_restart_of_one_episode_does_not_shorten_the_next():
+    kills = (f'kind = "kill", restart_after = "{time}"' for time in ("6s", "3500ms"))
+    events = events_of(0, with_store(episodes(*kills, length="4s"), SYNCING_STORE))
+    killed, ready = (
+        float(re.findall(rf"([\d.]+) s .*store-0: {what}", events)[-1])
+        for what in ("was killed", "is ready")
+    )
+    assert ready - killed >= 3.5
+
+
+def test_a_report_says_that_an_episode_has_cut_a_fault_short():
+    events = events_of(0, scenario(episodes('kind = "clock_step"', 'kind = "pause", for = "1m"')))
+    assert "was paused for the last 2 s of its episode" in events
+
+
+def test_a_short_delay_does_not_replace_a_long_one():
+    faults = (
+        f'{{ id = "{name}", at = "1s", {LATE_WORKER}, latency = "{latency}" }}'
+        for name, latency in (("a", "1s"), ("b", "1us"))
+    )
+    run(LIVENESS, scenario(f'duration = "3s"\nfault = [{", ".join(faults)}]'))
+
+
+def test_a_thread_is_known_by_its_new_name():
+    rename = 'ctypes.CDLL(None).prctl(15, b"starting"); time.sleep(1)\n        if sys.argv'
+    store = python(
+        RACY.replace("if sys.argv", rename).replace(
+            "not in stored", "not in stored and time.time() > began + 2"
+        )
+    )
+    store = store.replace("def start", "began = time.time()\ndef start") + " named"
+    faults = (
+        f'{{ at = "100ms", kind = "late_thread", for = "1ms" }}, {{ at = "3s", {LATE_WORKER} }}'
+    )
+    run(LIVENESS, with_store(f'duration = "5s"\nfault = [{faults}]\n', store))
+
+
+def test_a_hunt_that_goes_on_in_its_folder_makes_other_runs():
+    words = "--focus", scenario(episodes('kind = "clock_step"')), "--runs=1", "--jobs=1"
+    seeds = [re.search(r"seed (\d+):", faultline("hunt", *words).stderr)[1] for _ in range(2)]
+    assert seeds[0] != seeds[1]
+
+
+def test_a_hunt_says_that_it_has_injected_nothing_and_names_the_probe():
+    file = scenario('duration = "2s"\nepisodes = { length = "1s", when = ["add"] }\n[chaos.kill]')
+    pathlib.Path(file).write_text(pathlib.Path(file).read_text().replace("^add", "^never"))
+    text = faultline("hunt", "--focus", file, "--runs=1", "--jobs=1").text
+    assert "valid, but no fault was injected" in text and "never reached:\n  add\n" in text
+
+
+@pytest.mark.parametrize("more", ["", 'episodes.restarts = "0%"\n[chaos.kill]'])
+def test_episodes_without_a_fault_have_tested_nothing(more):
+    head = f'system = "programs"\nchecker = "set"\nepisodes.length = "1s"\n{more}\n'
+    clients = client(WRITER) + program("reader", "final", READER)
+    pathlib.Path("s.toml").write_text(head + server(python(FORGETFUL)) + clients)
+    assert "there is no fault for one" in run(1, "s.toml").text
+
+
+def test_a_delay_that_no_episode_has_room_for_is_refused():
+    file = scenario('episodes = { length = "1s", when = ["add"] }\nchaos.kill.delay = "1s"')
+    assert "expected less than episodes.length" in run(2, file).text
+
+
 def test_a_strategy_that_episodes_would_ignore_is_refused():
     words = "--focus", scenario(EPISODES), "--strategy=novelty", "--runs=1"
     assert "always drawn at random" in faultline("hunt", *words, status=2).stderr
