@@ -99,7 +99,7 @@ class Hunt {
     }
 
     // A hunt that continues from a corpus must not repeat the hunt that created the corpus.
-    // Runs of episodes leave no corpus, so there the last hunt's results tell the two apart.
+    // Runs of episodes leave no corpus, so there the last hunt's time tells the two apart.
     const bool has_programs = std::ranges::any_of(profiles_, &Profile::has_programs);
     random_ =
         RandomSource(options.seed)

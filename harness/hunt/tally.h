@@ -44,7 +44,7 @@ struct Cause {
 struct Tally {
   /// A hash of the hunt's profiles, including their settings and planted bugs.
   std::string profiles;
-  /// A hash of the results of the last hunt in the folder, or 0. It is not saved.
+  /// When the last hunt in the folder saved its results, or 0. It is not saved.
   std::uint64_t last_hunt = 0;
   std::uint64_t runs = 0;
   std::uint64_t forked = 0;    // The runs that were branches of a running world.

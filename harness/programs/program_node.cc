@@ -73,7 +73,8 @@ bool is_of_disk(sim::FaultKind kind) {
 bool has_had_fault(const sim::World& world, sim::NodeId node, Time since,
                    bool (*is_meant)(sim::FaultKind)) {
   return std::ranges::any_of(world.faults().events(), [&](const sim::FaultEvent& fault) {
-    return fault.node == node && std::max(fault.start, fault.end) >= since && is_meant(fault.kind);
+    return fault.node == node && (fault.start >= since || fault.end > since) &&
+           is_meant(fault.kind);
   });
 }
 
@@ -276,14 +277,12 @@ void ProgramNode::on_exit(const sim::process::Exit& exit) {
   // Report only the first unexplained exit. A server that never became ready is reported by
   // ServerPrograms instead.
   if (!hooks_.is_under_test || !was_ever_ready_ || has_reported_exit_) return;
-  // An error of the disk stops being an excuse once a later start has become ready. Damaged files
-  // may be read at any time.
-  if (has_had_fault(run_.world, id_, ready_start_began_, is_of_disk)) return;
+  // Damaged files may be read at any time. But an error of the disk stops being an excuse once a
+  // later start has become ready.
+  if (!is_damaged() && has_had_fault(run_.world, id_, ready_start_began_, is_of_disk)) return;
   has_reported_exit_ = true;
-  if (is_damaged()) {
-    run_.result.exemptions.push_back({"the exits of " + name_, "its files were damaged"});
-    return;
-  }
+  if (is_damaged())
+    return run_.result.exemptions.push_back({"the exits of " + name_, "its files were damaged"});
   run_.report(
       {.anomaly = std::string(checkers::anomaly::server_exited),
        .sentence = (run_.faults_begun() == 0 ? "without any fault, " : "") + failure_reason(),

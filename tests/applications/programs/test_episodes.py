@@ -252,6 +252,26 @@ def test_an_error_of_the_disk_excuses_no_crash_in_a_later_episode(kind):
     assert "FATAL the word is missing" in run(LIVENESS, with_store(head, SYNCING_STORE)).text
 
 
+def test_a_start_at_the_healing_has_met_no_fault_of_its_disk():
+    head = episodes('kind = "read_only", for = "forever"', LATE_WORKER)
+    head = head.replace("[", '[{ turn = 1, at = "1s", kind = "kill", restart_after = "1m" }, ')
+    store = python(RACY) + " named"
+    assert "FATAL the word is missing" in run(LIVENESS, with_store(head, store)).text
+
+
+def test_an_exit_that_damage_excuses_is_listed():
+    file = with_store(episodes('kind = "sync_error", for = "1s", share = 1'), SYNCING_STORE)
+    assert "the exits of store-0" in run(0, file, "--verbose").text
+
+
+def test_a_client_that_is_still_stopping_at_the_end_of_its_episode_starts_again():
+    head = episodes('kind = "stop", node = "user-0", restart_after = "10m"')
+    file = pathlib.Path(with_store(head, SYNCING_STORE))
+    slow = client("trap 'sleep 3; exit 0' TERM\n" + WRITER)
+    file.write_text(file.read_text().replace(client(WRITER), slow))
+    run(0, file)
+
+
 def test_a_stall_of_the_disk_ends_with_its_episode():
     run(0, with_store(episodes('kind = "disk_stall", for = "forever"'), SYNCING_STORE))
 
