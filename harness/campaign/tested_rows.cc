@@ -136,17 +136,19 @@ std::vector<reports::Row> tested_rows(const std::map<std::uint64_t, SeedReport>&
                     true});
 
   // For a single seed, list each exemption. For several seeds, count the exemptions by reason.
-  std::map<std::string, std::uint64_t> reasons;
+  // An excused exit is always shown, because it may be a crash that the damage did not cause.
+  std::map<std::pair<std::string, bool>, std::uint64_t> reasons;
   for (const auto& [seed, report] : seeds) {
     for (const Exemption& exemption : report.exemptions) {
       if (is_linearizability_gap(exemption)) continue;
-      if (seeds.size() == 1)
-        rows.push_back({"not demanded", exemption.subject + ": " + exemption.reason});
-      if (seeds.size() > 1) ++reasons[exemption.reason];
+      const bool is_shown = has_room && exemption.subject.starts_with(exits_of);
+      const std::string text = exemption.subject + ": " + exemption.reason;
+      if (seeds.size() == 1) rows.push_back({"not demanded", text, is_shown});
+      if (seeds.size() > 1) ++reasons[{is_shown ? text : exemption.reason, is_shown}];
     }
   }
   for (const auto& [reason, times] : reasons)
-    rows.push_back({"not demanded", fmt::format("{}: {}", times, reason)});
+    rows.push_back({"not demanded", fmt::format("{}: {}", times, reason.first), reason.second});
   return rows;
 }
 

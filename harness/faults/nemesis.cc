@@ -628,6 +628,7 @@ void Nemesis::heal() {
 }
 
 void Nemesis::end_faults() {
+  ++healings_;
   waiting_.clear();
   while (!in_force_.empty()) {
     const std::size_t index = in_force_.back();

@@ -55,6 +55,8 @@ class Nemesis {
   void end_faults();
   /// Like end_faults(), and lets no further fault begin.
   void heal();
+  /// Returns the number of calls of end_faults().
+  std::uint64_t healings() const { return healings_; }
 
   struct InForce {
     FaultKind kind;
@@ -176,6 +178,7 @@ class Nemesis {
   std::vector<Interval> unlisted_;
   Time operator_erred_at_ = no_deadline;
   std::int64_t first_open_turn_ = 0;
+  std::uint64_t healings_ = 0;
   bool ceased_ = false;
 };
 

@@ -55,6 +55,10 @@ Scenario fitted_to_cost(const Scenario& profile, const RunCost& cost, std::uint6
     const bool has_earned = cost.episodes > 0 || has_expensive_start(cost, runs);
     if (!topology.has_server_programs || !is_free(profile) || !has_earned) return fitted;
     fitted.episodes.length = std::min(profile.duration / 2, episode_length_max);
+    Duration delay_max{};
+    for (const auto& [name, family] : profile.chaos.families)
+      delay_max = std::max(delay_max, family.delay ? family.delay->low : Duration{});
+    if (delay_max >= fitted.episodes.length) fitted.episodes.length += delay_max;
     fitted.episodes.from = profile.chaos.from;
     fitted.episodes.when = topology.probes;
     fitted.episodes.when.emplace_back(any_moment);

@@ -116,9 +116,7 @@ Tally inherited_tally(const fs::path& folder, std::span<const harness::Scenario>
 
   const Result<Tally> last = load_tally(folder);
   if (!last || last->profiles != tally.profiles) return tally;
-  std::error_code unknown;
-  tally.last_hunt = static_cast<std::uint64_t>(
-      fs::last_write_time(folder / "hunt.json", unknown).time_since_epoch().count());
+  tally.earlier_hunts = last->earlier_hunts + 1;
   for (const Cause& cause : last->causes) {
     if (const Result<bool> again = fails_again(profiles, folder, cause); again && *again)
       tally.causes.push_back(cause);

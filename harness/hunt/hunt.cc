@@ -99,12 +99,12 @@ class Hunt {
     }
 
     // A hunt that continues from a corpus must not repeat the hunt that created the corpus.
-    // Runs of episodes leave no corpus, so there the last hunt's time tells the two apart.
+    // Runs of episodes leave no corpus, so there the number of the hunt tells the two apart.
     const bool has_programs = std::ranges::any_of(profiles_, &Profile::has_programs);
-    random_ =
-        RandomSource(options.seed)
-            .child(std::to_string(options.shard))
-            .stream(std::to_string(tally_.states.size() + (has_programs ? tally_.last_hunt : 0)));
+    random_ = RandomSource(options.seed)
+                  .child(std::to_string(options.shard))
+                  .stream(std::to_string(tally_.states.size() +
+                                         (has_programs ? tally_.earlier_hunts : 0)));
   }
 
   Result<Tally> run() {

@@ -14,7 +14,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cause, symptoms, rule, sentence, profile, str
                                    first_seconds, failures, folder, impact, all_symptoms)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Tally, events, profiles, runs, forked, vacuous, affected, impact,
                                    seconds, simulated_seconds, states, probes, causes, statistics,
-                                   conditions, own_rules)
+                                   conditions, own_rules, earlier_hunts)
 
 namespace {
 

@@ -44,8 +44,8 @@ struct Cause {
 struct Tally {
   /// A hash of the hunt's profiles, including their settings and planted bugs.
   std::string profiles;
-  /// When the last hunt in the folder saved its results, or 0. It is not saved.
-  std::uint64_t last_hunt = 0;
+  /// The number of earlier hunts with these profiles in the same folder.
+  std::uint64_t earlier_hunts = 0;
   std::uint64_t runs = 0;
   std::uint64_t forked = 0;    // The runs that were branches of a running world.
   std::uint64_t vacuous = 0;   // The runs that tested nothing.

@@ -180,7 +180,7 @@ void ProgramNode::keep_running(Env& env) {
     on_exit(*exit);
     if (has_finished()) return;
     // The restart delay ends early when the faults are healed.
-    if (start_->terminated) return run_.world.restart(id_, restart_after_stop_);
+    if (start_->terminated) return run_.world.restart(id_, restart_after_stop_.delay(run_));
     if (!sleep_until(env.clock.now() + restart.after(*start_->ended - start_->began))) return;
   }
 }
@@ -282,7 +282,8 @@ void ProgramNode::on_exit(const sim::process::Exit& exit) {
   if (!is_damaged() && has_had_fault(run_.world, id_, ready_start_began_, is_of_disk)) return;
   has_reported_exit_ = true;
   if (is_damaged())
-    return run_.result.exemptions.push_back({"the exits of " + name_, "its files were damaged"});
+    return run_.result.exemptions.push_back(
+        {std::string(exits_of) + name_, "it has ended by itself, after damage to its files"});
   run_.report(
       {.anomaly = std::string(checkers::anomaly::server_exited),
        .sentence = (run_.faults_begun() == 0 ? "without any fault, " : "") + failure_reason(),
@@ -362,7 +363,7 @@ void ProgramNode::stop(Duration restart_after) {
   if (state_ != State::starting && state_ != State::ready) return;
   state_ = State::stopping;
   start_->terminated = run_.world.now();
-  restart_after_stop_ = restart_after;
+  restart_after_stop_ = {run_, restart_after};
   machine_->terminate();
 
   run_.world.schedule(after(run_.world.now(), grace_period), [this, stopped = start_] {
@@ -370,7 +371,7 @@ void ProgramNode::stop(Duration restart_after) {
     stopped->has_hung = true;
     run_.events.add({"program.ended", name_, "was killed, 30 s after SIGTERM", hooks_.subjects});
     run_.world.kill(id_);
-    run_.world.restart(id_, restart_after_stop_);
+    run_.world.restart(id_, restart_after_stop_.delay(run_));
   });
 }
 

@@ -13,6 +13,7 @@
 
 #include "harness/programs/program_spec.h"
 #include "harness/programs/service_manager.h"
+#include "harness/run/restart_plan.h"
 
 namespace faultline::harness {
 
@@ -90,8 +91,6 @@ class ProgramNode {
   bool is_damaged() const;
   /// Returns whether the running process may have seen damage, or an error of its disk.
   bool has_met_disk_fault() const;
-  /// Ends a fault that is still stopping the program: it starts again as soon as it has ended.
-  void heal() { restart_after_stop_ = {}; }
   /// Notes a change of the files that the simulated disk does not know as a fault.
   void mark_damaged() { is_damaged_ = true; }
   bool has_script_waiting() const { return !scripts_.empty(); }
@@ -160,7 +159,7 @@ class ProgramNode {
   std::string last_end_;    // For example "exited with status 1".
   std::string fatal_line_;  // The last fatal line that the current process printed.
   std::deque<std::pair<std::string, std::string>> scripts_;  // See run_before_start().
-  Duration restart_after_stop_{};
+  RestartPlan restart_after_stop_;
   Time ready_start_began_{};  // Of the last start that became ready.
   bool is_damaged_ = false;
   bool awaits_line_ = false;

@@ -135,7 +135,6 @@ bool ServerPrograms::await_ready() {
 
   // A server may stay up, but useless: NATS switches JetStream off once its disk has been full.
   for (ServerProgram& server : servers_) {
-    server.node.heal();
     if (!server.node.is_ready() || !server.node.has_met_disk_fault()) continue;
     run_.events.add({"operator.restarts", server.name(),
                      "is restarted by an operator, because its disk had failed"});

@@ -11,7 +11,7 @@
 #include <sstream>
 
 #include "harness/real/server_process.h"
-#include "harness/run/restart_delay.h"
+#include "harness/run/restart_plan.h"
 #include "harness/scenario/text_values.h"
 #include "sim/process/network/loopback.h"
 #include "sim/process/terminal.h"
@@ -55,7 +55,7 @@ class RealServer {
   }
   void stop(Duration restart_after) {
     is_ready_ = false;
-    restart_after_ = restart_after;
+    restart_.emplace(run_, restart_after);
     signal(SIGTERM);
   }
   void signal(int number) const {
@@ -64,21 +64,20 @@ class RealServer {
 
  private:
   void live(Env& env) {
-    restart_after_.reset();
+    restart_.reset();
     const Result<sim::process::Exit> exit = serve(env);
     if (!exit && exit.error() == Errc::cancelled) return;
 
     // SIGTERM ends a process that has not installed its handler yet.
-    const bool has_stopped =
-        exit && restart_after_ && (exit->succeeded() || exit->signal == SIGTERM);
+    const bool has_stopped = exit && restart_ && (exit->succeeded() || exit->signal == SIGTERM);
     if (!has_stopped) fail(exit ? how_it_ended(*exit) : exit.error().detail);
-    run_.world.restart(
-        node_, std::max(restart_delay(run_, restart_after_.value_or(restart_by_operator)), tick));
+    const RestartPlan restart = restart_.value_or(RestartPlan(run_, restart_by_operator));
+    run_.world.restart(node_, std::max(restart.delay(run_), tick));
   }
 
   Result<sim::process::Exit> serve(Env& env) {
     TRY(await_previous_process(env));
-    if (restart_after_) return sim::process::Exit{};  // It was stopped before it had started.
+    if (restart_) return sim::process::Exit{};  // It was stopped before it had started.
     // A server connects to its own address as soon as it starts, so the ports are opened first.
     sim::proxy::ProxyNode node(proxy_, env);
     for (const sim::proxy::Route& route : routes_) TRY(node.open(route));
@@ -94,8 +93,7 @@ class RealServer {
       ~Kill() {
         // A paused node does not notice that its process has died.
         const std::optional<sim::process::Exit> exit = server.process_->exit();
-        if (exit && !has_seen_exit && !server.restart_after_)
-          server.fail(server.how_it_ended(*exit));
+        if (exit && !has_seen_exit && !server.restart_) server.fail(server.how_it_ended(*exit));
         server.signal(SIGKILL);
         server.is_started_ = server.is_ready_ = false;
       }
@@ -146,7 +144,7 @@ class RealServer {
       }
       if (on_line_ && on_line_(name_, line)) return;
       if (line.starts_with("faultline ") && line.find(" ready on ") != std::string_view::npos)
-        is_ready_ = !restart_after_;
+        is_ready_ = !restart_;
       last_line_ = line;
       std::vector<PrintedLine>& log = run_.result.program.logs[name_];
       if (log.size() < kept_lines_max) log.push_back({run_.world.now(), last_line_});
@@ -196,7 +194,7 @@ class RealServer {
   std::unique_ptr<ServerProcess> process_;  // The latest one, which may have ended.
   bool is_started_ = false;
   bool is_ready_ = false;
-  std::optional<Duration> restart_after_;  // Set once a fault has asked the process to stop.
+  std::optional<RestartPlan> restart_;  // Set once a fault has asked the process to stop.
   std::uint64_t starts_ = 0;
   std::string last_line_;
   std::string failure_;

@@ -62,6 +62,8 @@ inline constexpr std::string_view history_of_clients = "the clients' history";
 inline constexpr std::string_view linearizability_metric = "linearizability_operations";
 inline constexpr std::string_view linearizability_noun = "operations checked for linearizability";
 inline constexpr std::string_view linearizability_of = "linearizability of ";
+/// The beginning of the `Exemption::subject` of a server that has ended by itself, and was excused.
+inline constexpr std::string_view exits_of = "the exits of ";
 
 struct RunResult {
   /// `vacuous` means that no violation was found, but the run did too little to prove anything.

@@ -110,6 +110,8 @@ class Run {
   /// Returns the faults that are currently active, with one entry per affected node.
   std::vector<Nemesis::InForce> faults_in_force() const { return nemesis_->in_force(); }
   std::uint64_t faults_begun() const;
+  /// Returns how often all faults have been ended, as they are after each episode.
+  std::uint64_t healings() const { return nemesis_ ? nemesis_->healings() : 0; }
   /// If the seed has chosen which clients run, returns the scenario with all of them.
   const std::optional<Scenario>& with_all_clients() const { return sampled_.with_all_clients; }
   /// Schedules the faults that have this `turn`, with times relative to now.

@@ -32,13 +32,13 @@ class ProgramsDeployment final : public Deployment {
 
   // Most checkers of these histories need the final programs, so only progress is checked.
   bool check_episode() override {
-    if (!await_recovery()) return false;
+    if (!servers_.await_ready()) return false;
     has_stalled_ = !await_write();
     return !has_stalled_;
   }
 
   void settle() override {
-    const bool are_ready = await_recovery();
+    const bool are_ready = servers_.await_ready();
     if (!has_stalled_ && (are_ready || servers_.are_beyond_repair())) await_write();
     for (ProgramNode& client : clients_) client.finish();
     run_.wait_until([this] { return have_ended(clients_); },
@@ -75,11 +75,6 @@ class ProgramsDeployment final : public Deployment {
   std::vector<reports::Row> status() const override { return servers_.status(); }
 
  private:
-  bool await_recovery() {
-    for (ProgramNode& client : clients_) client.heal();
-    return servers_.await_ready();
-  }
-
   bool has_written_since(Time since) const {
     return std::ranges::count(history_.writes_since(since), checkers::Outcome::ok,
                               &reports::Operation::outcome) > 0;

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "harness/run/restart_delay.h"
 #include "harness/systems/quorum/replica_state.h"
 #include "harness/systems/quorum/timer_monitor.h"
 #include "quorum/node/recovery.h"
@@ -66,7 +65,7 @@ void ServerHost::run(Env& env) {
   stop_ = &stop;
   durability_.started();
   is_ready_ = false;
-  restart_after_ = operator_delay;
+  restart_ = {state_.run, operator_delay};
 
   // If the recovery refuses the directory, the operator starts the server anyway.
   if (std::exchange(recovers_at_start_, false)) static_cast<void>(recover(env));
@@ -93,7 +92,7 @@ void ServerHost::run(Env& env) {
     }
   }
 
-  state_.run.world.restart(node_, restart_delay(state_.run, restart_after_));
+  state_.run.world.restart(node_, restart_.delay(state_.run));
 }
 
 Result<> ServerHost::recover(Env& env) {
@@ -152,7 +151,7 @@ void ServerHost::stepped(const raft::Core& core) {
 
 void ServerHost::stop(Duration restart_after) {
   if (stop_ == nullptr) return;
-  restart_after_ = restart_after;
+  restart_ = {state_.run, restart_after};
   stop_->set();
 }
 

@@ -2,6 +2,7 @@
 // whenever it exits.
 #pragma once
 
+#include "harness/run/restart_plan.h"
 #include "harness/systems/quorum/durability_monitor.h"
 #include "harness/systems/quorum/erasure_monitor.h"
 #include "harness/systems/quorum/history_monitor.h"
@@ -58,7 +59,7 @@ class ServerHost {
   zookeeper::Service* service_ = nullptr;
   Event* stop_ = nullptr;
   bool is_ready_ = false;
-  Duration restart_after_{};
+  RestartPlan restart_;
   raft::Term led_term_;
   raft::Index snapshot_index_;
 };

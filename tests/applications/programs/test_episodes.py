@@ -237,58 +237,7 @@ def events_of(status, file):
     return next(pathlib.Path("out").glob("*/events.txt")).read_text()
 
 
-# Syncs each word, and ends if that fails. Its worker has the race of RACY.
-SYNCING = RACY.replace(
-    "        peer.sendall", "        os.write(log, word); os.fsync(log)\n        peer.sendall"
-)
-SYNCING = 'import os; log = os.open("words", os.O_CREAT | os.O_WRONLY | os.O_APPEND)' + SYNCING
-SYNCING_STORE = "cd {{data}}; " + python(SYNCING) + " named"
 LATE_WORKER = 'kind = "late_thread", thread = "worker-", for = "2s"'
-
-
-@pytest.mark.parametrize("kind", ["disk_full", "read_only"])
-def test_an_error_of_the_disk_excuses_no_crash_in_a_later_episode(kind):
-    head = episodes(f'kind = "{kind}", for = "1s"', 'kind = "clock_step"', LATE_WORKER)
-    assert "FATAL the word is missing" in run(LIVENESS, with_store(head, SYNCING_STORE)).text
-
-
-def test_a_start_at_the_healing_has_met_no_fault_of_its_disk():
-    head = episodes('kind = "read_only", for = "forever"', LATE_WORKER)
-    head = head.replace("[", '[{ turn = 1, at = "1s", kind = "kill", restart_after = "1m" }, ')
-    store = python(RACY) + " named"
-    assert "FATAL the word is missing" in run(LIVENESS, with_store(head, store)).text
-
-
-def test_an_exit_that_damage_excuses_is_listed():
-    file = with_store(episodes('kind = "sync_error", for = "1s", share = 1'), SYNCING_STORE)
-    assert "the exits of store-0" in run(0, file, "--verbose").text
-
-
-def test_a_client_that_is_still_stopping_at_the_end_of_its_episode_starts_again():
-    head = episodes('kind = "stop", node = "user-0", restart_after = "10m"')
-    file = pathlib.Path(with_store(head, SYNCING_STORE))
-    slow = client("trap 'sleep 3; exit 0' TERM\n" + WRITER)
-    file.write_text(file.read_text().replace(client(WRITER), slow))
-    run(0, file)
-
-
-def test_a_stall_of_the_disk_ends_with_its_episode():
-    run(0, with_store(episodes('kind = "disk_stall", for = "forever"'), SYNCING_STORE))
-
-
-def test_a_server_that_is_still_stopping_at_the_end_of_its_episode_starts_again():
-    slow = f"trap 'sleep 3; exit 0' TERM; ({SYNCING_STORE}) & wait"
-    run(0, with_store(episodes('kind = "stop", restart_after = "forever"'), slow))
-
-
-def test_the_restart_of_one_episode_does_not_shorten_the_next():
-    kills = (f'kind = "kill", restart_after = "{time}"' for time in ("6s", "3500ms"))
-    events = events_of(0, with_store(episodes(*kills, length="4s"), SYNCING_STORE))
-    killed, ready = (
-        float(re.findall(rf"([\d.]+) s .*store-0: {what}", events)[-1])
-        for what in ("was killed", "is ready")
-    )
-    assert ready - killed >= 3.5
 
 
 def test_a_report_says_that_an_episode_has_cut_a_fault_short():
@@ -320,8 +269,13 @@ def test_a_thread_is_known_by_its_new_name():
 
 def test_a_hunt_that_goes_on_in_its_folder_makes_other_runs():
     words = "--focus", scenario(episodes('kind = "clock_step"')), "--runs=1", "--jobs=1"
-    seeds = [re.search(r"seed (\d+):", faultline("hunt", *words).stderr)[1] for _ in range(2)]
-    assert seeds[0] != seeds[1]
+
+    def seeds(out):
+        hunts = (faultline("hunt", *words, "--out", out) for _ in range(2))
+        return [re.search(r"seed (\d+):", hunt.stderr)[1] for hunt in hunts]
+
+    first, second = seeds("one")
+    assert first != second and seeds("other") == [first, second]
 
 
 def test_a_hunt_says_that_it_has_injected_nothing_and_names_the_probe():

@@ -221,6 +221,23 @@ TEST_CASE("disk: a write that timed out may still land") {
   REQUIRE(later == "late");
 }
 
+TEST_CASE("disk: a write goes on when its stall is ended early") {
+  sim::World world({.seed = 1});
+  Time written = no_deadline;
+  sim::NodeId node{};
+  node = world.add_node("node", {"node"}, [&](Env& env) {
+    auto file = env.disk.open("a", OpenMode::create, no_deadline).value();
+    world.stall_disk(node, 100s);
+    const Slice text = Slice::copy_of("late");
+    REQUIRE(file->write_at(0, std::span<const Slice>(&text, 1), no_deadline));
+    written = world.now();
+  });
+  world.schedule(at(2s), [&] { world.end_disk_stall(node); });
+  world.run_for(200s);
+  CHECK(written >= at(2s));
+  CHECK(written < at(3s));
+}
+
 TEST_CASE("disk: a flipped bit is read, until it is written over") {
   sim::World world({.seed = 1});
   bool ended = false;

@@ -219,3 +219,18 @@ TEST_CASE("node: a node that keeps time from advancing aborts the run instead of
   CHECK(WIFSIGNALED(status));
   CHECK(WTERMSIG(status) == SIGABRT);
 }
+
+TEST_CASE("node: a restart is void once the node has been started by another") {
+  sim::World world({.seed = 1});
+  const sim::NodeId node =
+      world.add_node("node", {"node"}, [](Env&) { (void)sleep_until(no_deadline); });
+  world.run_for(1s);
+  world.kill(node);
+  world.restart(node, 10s);
+  world.restart(node, 1s);
+  world.run_for(2s);
+  REQUIRE(world.is_running(node));
+  world.kill(node);
+  world.run_for(20s);
+  CHECK(!world.is_running(node));
+}

@@ -6,7 +6,6 @@
 #include "broker/metadata/features.h"
 #include "broker/server/run_broker.h"
 #include "broker/share/manager.h"
-#include "harness/run/restart_delay.h"
 #include "harness/systems/broker/monitors/file_monitor.h"
 #include "harness/systems/broker/monitors/replay_monitor.h"
 #include "harness/systems/broker/monitors/share_listener.h"
@@ -65,7 +64,7 @@ void BrokerHost::run(Env& env) {
   process_.reset();
   if (durability_) durability_->started();
   opened_ = false;
-  restart_after_ = operator_delay;
+  restart_ = {state_.run, operator_delay};
   stop_ = &stop;
 
   // If the recovery command refuses the directory, the operator starts the server without recovery.
@@ -80,7 +79,7 @@ void BrokerHost::run(Env& env) {
     if (did_not_start && server_.config.process_roles == "controller") replace_disk();
   }
 
-  state_.world.restart(node_, restart_delay(state_.run, restart_after_));
+  state_.world.restart(node_, restart_.delay(state_.run));
 }
 
 // Formats the disk only once. If the disk is empty later, the machine has lost its data and rejoins
@@ -212,7 +211,7 @@ void BrokerHost::check_producers() {
 // vote again (docs/broker/operating.md), and a dedicated controller stores nothing else. The node
 // returns with a new directory id, and an admin makes it a voter again.
 void BrokerHost::replace_disk() {
-  state_.world.schedule(after(state_.now(), restart_after_), [this] {
+  state_.world.schedule(after(state_.now(), restart_.delay(state_.run)), [this] {
     if (state_.world.is_running(node_)) return;
     state_.world.wipe(node_);
     histories_.forget(name());
@@ -269,7 +268,7 @@ void BrokerHost::tick() {
 void BrokerHost::stop(Duration restart_after) {
   if (stop_ == nullptr) return;
   ready_ = false;
-  restart_after_ = restart_after;
+  restart_ = {state_.run, restart_after};
   stop_->set();
 }
 

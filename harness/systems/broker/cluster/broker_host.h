@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/node/broker.h"
+#include "harness/run/restart_plan.h"
 #include "harness/systems/broker/broker_state.h"
 #include "harness/systems/broker/cluster/cluster_plan.h"
 #include "harness/systems/broker/monitors/log_monitor.h"
@@ -129,7 +130,7 @@ class BrokerHost {
   Event* stop_ = nullptr;  // The stop event of the current process.
   /// The event that triggers a check of the current broker. It stays set until the check ends.
   Event* look_ = nullptr;
-  Duration restart_after_{};
+  RestartPlan restart_;
   /// How long a log may stay offline before the broker is restarted.
   Duration offline_timeout_ = 500ms;
   Time offline_since_ = no_deadline;

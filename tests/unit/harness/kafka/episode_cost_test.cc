@@ -43,6 +43,15 @@ TEST_CASE("episodes: a profile gets them only once its start has proved expensiv
   CHECK(fitted_to_cost(written, expensive, 1) == written);
 }
 
+TEST_CASE("episodes: they are long enough for a fault that comes long after its probe") {
+  Scenario profile = profile_of_program();
+  profile.chaos.families.at("kill").when = "leads";
+  profile.chaos.families.at("kill").delay = Range<Duration>{6s, 7s};
+  const Scenario fitted =
+      fitted_to_cost(profile, {.set_up_seconds = 15, .other_seconds = 10, .servers = 1}, 1);
+  CHECK(fitted.episodes.length > 6s);
+}
+
 TEST_CASE("episodes: the dearer a start is, the fewer of them restart a server") {
   const auto one_in = [](double start) {
     const RunCost cost{.set_up_seconds = start,

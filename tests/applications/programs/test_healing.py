@@ -1,0 +1,72 @@
+"""Tests that the healing of an episode ends its faults, and what they excuse afterwards."""
+
+import pathlib
+import re
+
+import pytest
+
+from applications.programs.test_episodes import (
+    LATE_WORKER,
+    LIVENESS,
+    RACY,
+    episodes,
+    events_of,
+    run,
+    with_store,
+)
+from applications.programs.test_server_programs import WRITER, client, python
+
+pytestmark = [pytest.mark.ci, pytest.mark.usefixtures("folder")]
+
+# Syncs each word, and ends if that fails. Its worker has the race of RACY.
+SYNCING = RACY.replace(
+    "        peer.sendall", "        os.write(log, word); os.fsync(log)\n        peer.sendall"
+)
+SYNCING = 'import os; log = os.open("words", os.O_CREAT | os.O_WRONLY | os.O_APPEND)' + SYNCING
+SYNCING_STORE = "cd {{data}}; " + python(SYNCING) + " named"
+
+
+@pytest.mark.parametrize("kind", ["disk_full", "read_only"])
+def test_an_error_of_the_disk_excuses_no_crash_in_a_later_episode(kind):
+    head = episodes(f'kind = "{kind}", for = "1s"', 'kind = "clock_step"', LATE_WORKER)
+    assert "FATAL the word is missing" in run(LIVENESS, with_store(head, SYNCING_STORE)).text
+
+
+def test_a_start_at_the_healing_has_met_no_fault_of_its_disk():
+    head = episodes('kind = "read_only", for = "forever"', LATE_WORKER)
+    head = head.replace("[", '[{ turn = 1, at = "1s", kind = "kill", restart_after = "1m" }, ')
+    store = python(RACY) + " named"
+    assert "FATAL the word is missing" in run(LIVENESS, with_store(head, store)).text
+
+
+@pytest.mark.parametrize("seeds", [1, 2])
+def test_an_exit_that_damage_excuses_is_shown(seeds):
+    file = with_store(episodes('kind = "sync_error", for = "1s", share = 1'), SYNCING_STORE)
+    assert "the exits of store-0" in run(0, file, "--seeds", seeds).text
+
+
+def test_a_client_that_is_still_stopping_at_the_end_of_its_episode_starts_again():
+    head = episodes('kind = "stop", node = "user-0", restart_after = "10m"')
+    file = pathlib.Path(with_store(head, SYNCING_STORE))
+    slow = client("trap 'sleep 3; exit 0' TERM\n" + WRITER)
+    file.write_text(file.read_text().replace(client(WRITER), slow))
+    run(0, file)
+
+
+def test_a_stall_of_the_disk_ends_with_its_episode():
+    run(0, with_store(episodes('kind = "disk_stall", for = "forever"'), SYNCING_STORE))
+
+
+def test_a_server_that_is_still_stopping_at_the_end_of_its_episode_starts_again():
+    slow = f"trap 'sleep 3; exit 0' TERM; ({SYNCING_STORE}) & wait"
+    run(0, with_store(episodes('kind = "stop", restart_after = "forever"'), slow))
+
+
+def test_the_restart_of_one_episode_does_not_shorten_the_next():
+    kills = (f'kind = "kill", restart_after = "{time}"' for time in ("6s", "3500ms"))
+    events = events_of(0, with_store(episodes(*kills, length="4s"), SYNCING_STORE))
+    killed, ready = (
+        float(re.findall(rf"([\d.]+) s .*store-0: {what}", events)[-1])
+        for what in ("was killed", "is ready")
+    )
+    assert ready - killed >= 3.5
