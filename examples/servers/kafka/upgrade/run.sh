@@ -1,8 +1,11 @@
 #!/bin/bash
-# Shows on real processes that Apache Kafka 4 can fail to upgrade a classic group, which ends the
-# new consumer. It needs Kafka's jars in $KAFKA_LIBS, Java, and the ports 19092 and 19093 of the
-# loopback interface. Nothing of Faultline takes part.
+# usage: run.sh Upgrade | TwoOwners
+#
+# Shows a bug in Apache Kafka's upgrade of a classic group on real processes. It needs Kafka's jars
+# in $KAFKA_LIBS, Java, and the ports 19092 and 19093 of the loopback interface. Nothing of Faultline
+# takes part.
 set -euo pipefail
+program=$(dirname "$0")/${1:?expected Upgrade or TwoOwners}.java
 folder=$(mktemp -d)
 trap 'kill -9 $! 2>/dev/null; wait 2>/dev/null; rm -rf "$folder"' EXIT
 java=(java -Xmx256m -XX:TieredStopAtLevel=1 -cp "$KAFKA_LIBS/*")
@@ -16,5 +19,5 @@ printf '%s\n' process.roles=broker,controller node.id=0 controller.listener.name
 "${java[@]}" kafka.Kafka "$folder/settings" &> "$folder/log" &
 
 timeout 180 "${java[@]}" -Dorg.slf4j.simpleLogger.defaultLogLevel=off \
-  "$(dirname "$0")/Upgrade.java" 127.0.0.1:19092
+  "$program" 127.0.0.1:19092
 grep -m1 -o 'IllegalArgumentException: Member.*' "$folder/log" || true
