@@ -3,6 +3,7 @@
 import json
 import subprocess
 import sys
+import tomllib
 
 import pytest
 
@@ -28,6 +29,15 @@ def test_only_a_thread_that_was_late_in_the_last_episode_is_evidence(folder):
 
 def test_the_rule_has_to_be_in_the_verdict(folder):
     assert not shows(BUG, report(folder, "", LATE, rule="duplicate"))
+
+
+def test_an_empty_snapshot_is_evidence_of_its_own_ticket_only(folder):
+    lists = tomllib.loads((ROOT / "tests/bench/releases/bugs.toml").read_text())
+    bugs = {name: bug for one in lists.values() for name, bug in one.items() if "lacks" not in bug}
+    damage = "0000000003.checkpoint had 0 bytes instead of 1334\n"
+    error = "ERROR Encountered fatal fault: Unhandled fault in MetadataLoader#handleSnapshot\n"
+    report(folder, damage, error, rule="no-progress")
+    assert [name for name, bug in bugs.items() if shows(bug, folder)] == ["KAFKA-15312"]
 
 
 def test_the_fixed_release_gets_the_thread_that_was_drawn(folder):
