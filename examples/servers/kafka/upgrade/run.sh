@@ -2,8 +2,8 @@
 # usage: run.sh Upgrade | TwoOwners
 #
 # Shows a bug in Apache Kafka's upgrade of a classic group on real processes. It needs Kafka's jars
-# in $KAFKA_LIBS, Java, and the ports 19092 and 19093 of the loopback interface. Nothing of Faultline
-# takes part.
+# in $KAFKA_LIBS, Java, and the ports 19092 and 19093 of the loopback interface. Nothing of
+# Faultline takes part.
 set -euo pipefail
 program=$(dirname "$0")/${1:?expected Upgrade or TwoOwners}.java
 folder=$(mktemp -d)
