@@ -284,6 +284,11 @@ void print_hunt(const TestProgram& program, const harness::Tally& tally, const s
   }
   if (tally.statistics.faults.empty() && tally.causes.empty())
     conditions.push_back({"injected", "nothing"});
+  if (tally.excused > 0)
+    conditions.push_back(
+        {"not demanded",
+         fmt::format("in {} a server ended by itself, after damage to its files",
+                     harness::counted(static_cast<std::int64_t>(tally.excused), "run"))});
   fmt::print("{}", reports::rows_text(conditions));
 
   // A hunt that stopped at its first finding has not looked for the other probes.

@@ -136,7 +136,7 @@ std::vector<reports::Row> tested_rows(const std::map<std::uint64_t, SeedReport>&
                     true});
 
   // For a single seed, list each exemption. For several seeds, count the exemptions by reason.
-  // An excused exit is always shown, because it may be a crash that the damage did not cause.
+  // A valid result shows an excused exit, because it may be a crash that the damage did not cause.
   std::map<std::pair<std::string, bool>, std::uint64_t> reasons;
   for (const auto& [seed, report] : seeds) {
     for (const Exemption& exemption : report.exemptions) {

@@ -57,7 +57,7 @@ Scenario fitted_to_cost(const Scenario& profile, const RunCost& cost, std::uint6
     fitted.episodes.length = std::min(profile.duration / 2, episode_length_max);
     Duration delay_max{};
     for (const auto& [name, family] : profile.chaos.families)
-      delay_max = std::max(delay_max, family.delay ? family.delay->low : Duration{});
+      delay_max = std::max(delay_max, family.delay ? family.delay->high : Duration{});
     if (delay_max >= fitted.episodes.length) fitted.episodes.length += delay_max;
     fitted.episodes.from = profile.chaos.from;
     fitted.episodes.when = topology.probes;

@@ -79,7 +79,7 @@ class Hunt {
       : options_(options),
         runner_{std::max(options.jobs, 1u), options.until_first, [this] { return is_over(); },
                 [this](const Attempt& attempt, const HuntOutcome& run) {
-                  if (run.cost.episodes > 0 ||
+                  if (has_episodes(attempt.scenario) ||
                       run.cost.set_up_seconds + run.cost.other_seconds >= long_run_seconds)
                     options_.on_long_run(attempt, run);
                 }} {
@@ -100,11 +100,10 @@ class Hunt {
 
     // A hunt that continues from a corpus must not repeat the hunt that created the corpus.
     // Runs of episodes leave no corpus, so there the number of the hunt tells the two apart.
-    const bool has_programs = std::ranges::any_of(profiles_, &Profile::has_programs);
-    random_ = RandomSource(options.seed)
-                  .child(std::to_string(options.shard))
-                  .stream(std::to_string(tally_.states.size() +
-                                         (has_programs ? tally_.earlier_hunts : 0)));
+    std::string stream = std::to_string(tally_.states.size());
+    if (tally_.earlier_hunts > 0 && std::ranges::any_of(profiles_, &Profile::has_programs))
+      stream += " after " + std::to_string(tally_.earlier_hunts);
+    random_ = RandomSource(options.seed).child(std::to_string(options.shard)).stream(stream);
   }
 
   Result<Tally> run() {
@@ -218,6 +217,7 @@ class Hunt {
                 const HuntOutcome& run) {
     ++tally_.runs;
     tally_.vacuous += run.vacuous ? 1 : 0;
+    tally_.excused += run.has_excused_exit ? 1 : 0;
     tally_.affected += run.impact.any() ? 1 : 0;
     tally_.impact += run.impact;
     tally_.statistics += run.statistics;

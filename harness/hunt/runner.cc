@@ -23,8 +23,8 @@ namespace faultline::harness {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RunCost, set_up_seconds, other_seconds, servers, restarts,
                                    episodes)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, cost, probes, events, simulated_ns, vacuous,
-                                   has_failed_check, refusal, impact, statistics, symptoms, rule,
-                                   sentence)
+                                   has_failed_check, has_excused_exit, refusal, impact, statistics,
+                                   symptoms, rule, sentence)
 
 namespace {
 
@@ -106,6 +106,8 @@ std::string result_of(const harness::RunResult& result, const Coverage& coverage
   outcome.simulated_ns = result.simulated.count();
   outcome.vacuous = result.outcome == harness::RunResult::Outcome::vacuous;
   outcome.has_failed_check = result.has_failed_check;
+  outcome.has_excused_exit = std::ranges::any_of(
+      result.exemptions, [](const Exemption& one) { return one.subject.starts_with(exits_of); });
   outcome.refusal = result.refusal;
   outcome.impact = result.log.impact;
   outcome.statistics = statistics_of(report_of(result), std::nullopt);

@@ -28,6 +28,7 @@ struct HuntOutcome {
   RunCost cost;
   bool vacuous = false;
   bool has_failed_check = false;  // See RunResult.
+  bool has_excused_exit = false;  // See `exits_of`.
   std::string refusal;            // See RunResult.
   checkers::Impact impact;
   reports::Statistics statistics;

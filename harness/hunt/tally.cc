@@ -14,7 +14,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cause, symptoms, rule, sentence, profile, str
                                    first_seconds, failures, folder, impact, all_symptoms)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Tally, events, profiles, runs, forked, vacuous, affected, impact,
                                    seconds, simulated_seconds, states, probes, causes, statistics,
-                                   conditions, own_rules, earlier_hunts)
+                                   conditions, own_rules, earlier_hunts, excused)
 
 namespace {
 
@@ -67,6 +67,7 @@ void Tally::add_metrics(const Tally& other) {
   runs += other.runs;
   forked += other.forked;
   vacuous += other.vacuous;
+  excused += other.excused;
   affected += other.affected;
   impact += other.impact;
   statistics += other.statistics;
@@ -101,7 +102,8 @@ std::string tally_json(const Tally& tally) {
 Result<Tally> tally_from_json(std::string_view text) {
   try {
     nlohmann::json json = nlohmann::json::parse(text);
-    json.emplace("events", 0);  // Older programs did not count them.
+    // Older programs did not count these.
+    for (const char* count : {"events", "earlier_hunts", "excused"}) json.emplace(count, 0);
     Tally tally = json.get<Tally>();
     for (const Cause& cause : tally.causes) {
       if (cause.symptoms.empty()) return Error(Errc::malformed, "a cause has no symptoms");

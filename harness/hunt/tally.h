@@ -49,6 +49,7 @@ struct Tally {
   std::uint64_t runs = 0;
   std::uint64_t forked = 0;    // The runs that were branches of a running world.
   std::uint64_t vacuous = 0;   // The runs that tested nothing.
+  std::uint64_t excused = 0;   // The runs in which damage has excused the exit of a server.
   std::uint64_t affected = 0;  // The runs that lost records, with or without a finding.
   checkers::Impact impact;     // The total impact of all runs.
   double seconds = 0;

@@ -278,6 +278,15 @@ def test_a_hunt_that_goes_on_in_its_folder_makes_other_runs():
     assert first != second and seeds("other") == [first, second]
 
 
+def test_a_hunt_saves_each_run_that_fails_before_its_first_episode():
+    file = with_store(
+        episodes('kind = "clock_step"') + 'episodes.from = "5s"\n', "echo ready; sleep 1"
+    )
+    hunt = faultline("hunt", "--focus", file, "--runs=2", "--jobs=1", "--shrink-runs=0", status=1)
+    assert hunt.stderr.count("to replay it") == 2
+    assert len(list(pathlib.Path("hunt/failed").glob("*.toml"))) == 2
+
+
 def test_a_hunt_says_that_it_has_injected_nothing_and_names_the_probe():
     file = scenario('duration = "2s"\nepisodes = { length = "1s", when = ["add"] }\n[chaos.kill]')
     pathlib.Path(file).write_text(pathlib.Path(file).read_text().replace("^add", "^never"))

@@ -15,6 +15,7 @@ from applications.programs.test_episodes import (
     with_store,
 )
 from applications.programs.test_server_programs import WRITER, client, python
+from support.program import faultline
 
 pytestmark = [pytest.mark.ci, pytest.mark.usefixtures("folder")]
 
@@ -43,6 +44,12 @@ def test_a_start_at_the_healing_has_met_no_fault_of_its_disk():
 def test_an_exit_that_damage_excuses_is_shown(seeds):
     file = with_store(episodes('kind = "sync_error", for = "1s", share = 1'), SYNCING_STORE)
     assert "the exits of store-0" in run(0, file, "--seeds", seeds).text
+
+
+def test_a_hunt_counts_the_runs_in_which_damage_has_excused_an_exit():
+    file = with_store(episodes('kind = "sync_error", for = "1s", share = 1'), SYNCING_STORE)
+    text = faultline("hunt", "--focus", file, "--runs=2", "--jobs=1").text
+    assert "in 2 runs a server ended by itself" in text
 
 
 def test_a_client_that_is_still_stopping_at_the_end_of_its_episode_starts_again():

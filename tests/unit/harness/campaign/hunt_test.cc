@@ -135,6 +135,12 @@ TEST_CASE("hunt: failures are grouped by their first symptom, not by a common co
   CHECK_FALSE(tally_from_json(tally_json(tally)).has_value());
 }
 
+TEST_CASE("hunt: a tally of an older program lacks some counts, and can be read") {
+  std::string text = tally_json({});
+  for (const char* key : {"earlier_hunts", "excused"}) text.insert(text.find(key), "no_");
+  CHECK(tally_from_json(text).has_value());
+}
+
 TEST_CASE(
     "hunt: two causes become one when a later failure of the first shows the symptom of the "
     "second") {

@@ -46,10 +46,10 @@ TEST_CASE("episodes: a profile gets them only once its start has proved expensiv
 TEST_CASE("episodes: they are long enough for a fault that comes long after its probe") {
   Scenario profile = profile_of_program();
   profile.chaos.families.at("kill").when = "leads";
-  profile.chaos.families.at("kill").delay = Range<Duration>{6s, 7s};
+  profile.chaos.families.at("kill").delay = Range<Duration>{1s, 20s};
   const Scenario fitted =
       fitted_to_cost(profile, {.set_up_seconds = 15, .other_seconds = 10, .servers = 1}, 1);
-  CHECK(fitted.episodes.length > 6s);
+  CHECK(fitted.episodes.length > 20s);
 }
 
 TEST_CASE("episodes: the dearer a start is, the fewer of them restart a server") {
