@@ -6,6 +6,7 @@ does not lead.
 It uses the ports 14220 to 14222 and 16220 to 16222 of the loopback interface.
 """
 
+import collections
 import contextlib
 import json
 import pathlib
@@ -72,9 +73,14 @@ def main(folder, servers):
     time.sleep(5)
     servers[first] = start(folder, first)
     time.sleep(10)  # Long enough for any election, and for a replica to catch up.
-    told = request(first, "$JS.API.STREAM.INFO.orders")
-    leader = "this server" if told["cluster"]["leader"] == f"n{first}" else "another server"
-    print(f"its client is told: {leader} leads, with {told['state']['last_seq']} messages")
+    # The true leader responds too, and a client gets only the faster response.
+    told = (request(first, "$JS.API.STREAM.INFO.orders") for _ in range(100))
+    views = collections.Counter(
+        (one["cluster"]["leader"], one["state"]["last_seq"]) for one in told
+    )
+    for (name, messages), times in views.most_common():
+        leader = "this server" if name == f"n{first}" else "another server"
+        print(f"its client is told {times} times: {leader} leads, with {messages} messages")
     write(first)
 
 
