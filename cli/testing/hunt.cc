@@ -259,6 +259,16 @@ void print_hunted_cause(const harness::Cause& cause, const std::string& folder) 
     fmt::print("  {}/{}/report.html\n", folder, cause.folder);
 }
 
+std::string runs_text(std::uint64_t count) {
+  return harness::counted(static_cast<std::int64_t>(count), "run");
+}
+
+// Leaves out a last sentence that only introduces the other lines.
+std::string first_line(const std::string& text) {
+  const std::string line = text.substr(0, text.find('\n'));
+  return line.ends_with(':') ? line.substr(0, line.rfind(". ")) : line;
+}
+
 // Returns a text such as ", 3 of 40 probes", or an empty string if the system has no probes.
 std::string probes_text(const harness::Tally& tally) {
   if (tally.probes.empty()) return "";
@@ -286,9 +296,8 @@ void print_hunt(const TestProgram& program, const harness::Tally& tally, const s
     conditions.push_back({"injected", "nothing"});
   if (tally.excused > 0)
     conditions.push_back(
-        {"not demanded",
-         fmt::format("in {} a server ended by itself, after damage to its files",
-                     harness::counted(static_cast<std::int64_t>(tally.excused), "run"))});
+        {"not demanded", fmt::format("in {} a server ended by itself, after damage to its files",
+                                     runs_text(tally.excused))});
   fmt::print("{}", reports::rows_text(conditions));
 
   // A hunt that stopped at its first finding has not looked for the other probes.
@@ -377,8 +386,7 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
         run.cost.episodes == 0
             ? ""
             : harness::counted(static_cast<std::int64_t>(run.cost.episodes), "episode") + ", ",
-        run.rule.empty() ? without_finding
-                         : run.rule + ": " + run.sentence.substr(0, run.sentence.find('\n'))));
+        run.rule.empty() ? without_finding : run.rule + ": " + first_line(run.sentence)));
     if (run.rule.empty() || options.no_reports) return;
     // Only the first run of a cause gets a report, and the profile alone cannot replay the others.
     const std::string file = fmt::format("{}/failed/{}.toml", folder, attempt.seed);
@@ -394,10 +402,13 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
   };
 
   plan.on_cause = [&](harness::Cause& cause, const harness::Attempt& failure) -> Result<> {
-    progress.say(fmt::format("found {} after {} runs and {:.1f} s", cause.rule, cause.first_run,
-                             cause.first_seconds));
+    progress.say(fmt::format("found {} after {} and {:.1f} s", cause.rule,
+                             runs_text(cause.first_run), cause.first_seconds));
     save_at = 0;
     if (options.no_reports) return {};
+    if (has_episodes(failure.scenario) && options.shrink_runs > 0)
+      progress.say(fmt::format("its report follows after at most {} of shrinking (--shrink-runs)",
+                               runs_text(options.shrink_runs)));
     const Duration left = plan.budget - std::chrono::duration_cast<Duration>(
                                             std::chrono::duration<double>(progress.seconds()));
     harness::InvestigateOptions why{
@@ -405,8 +416,9 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
         .jobs = plan.jobs,
         .episode_runs_max = options.shrink_runs,
         .stop = plan.stop};
-    why.on_progress = [&](std::string_view doing, std::uint64_t) {
-      progress.show(cause.first_run, fmt::format(", {}: {}", cause.rule, doing));
+    why.on_progress = [&](std::string_view doing, std::uint64_t runs) {
+      progress.show_text(fmt::format("{:.0f} s, {} for the report of {}: {}", progress.seconds(),
+                                     runs_text(runs), cause.rule, doing));
     };
     return harness::report_cause(folder, options.program.name, cause, failure, why);
   };

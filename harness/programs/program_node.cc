@@ -70,6 +70,10 @@ bool is_of_disk(sim::FaultKind kind) {
   return damages_files(kind) || std::ranges::count(errors, kind) > 0;
 }
 
+bool may_change_files(sim::FaultKind kind) {
+  return kind == sim::FaultKind::crash || is_of_disk(kind);
+}
+
 bool has_had_fault(const sim::World& world, sim::NodeId node, Time since,
                    bool (*is_meant)(sim::FaultKind)) {
   return std::ranges::any_of(world.faults().events(), [&](const sim::FaultEvent& fault) {
@@ -191,6 +195,11 @@ Result<sim::process::Exit> ProgramNode::run_once(Env& env) {
     run_.events.add("program.started", is_first ? "started" : "was restarted", hooks_.subjects,
                     is_first ? Weight::detail : Weight::notable);
   }
+  damage_ = {.known = damage(),
+             .differences = notes().damage,
+             .has_new_cause =
+                 start_ != nullptr &&
+                 (is_damaged_ || has_had_fault(run_.world, id_, start_->began, may_change_files))};
   start_ = &(hooks_.starts != nullptr ? *hooks_.starts : own_starts_)
                 .emplace_back(ProgramStart{name_, run_.world.now()});
   state_ = State::starting;
@@ -337,6 +346,13 @@ void ProgramNode::run_before_start(std::string name, std::string script) {
   scripts_.emplace_back(std::move(name), std::move(script));
 }
 
+// A start also finds a difference if the last process has ended within a call, such as a rename.
+// That is no damage, so only the differences that follow a fault of the disk count.
+std::vector<std::string> ProgramNode::damage() const {
+  std::vector<std::string> found = notes().damage;
+  return damage_.has_new_cause && found != damage_.differences ? found : damage_.known;
+}
+
 std::string ProgramNode::failure_reason() const {
   if (error_) return name_ + ": " + error_->detail;
 
@@ -347,7 +363,7 @@ std::string ProgramNode::failure_reason() const {
   if (!has_lines) text += ", and has logged nothing";
 
   const sim::process::MachineNotes noticed = notes();
-  if (!noticed.damage.empty()) text += ". " + damage_text(noticed.damage);
+  if (!damage().empty()) text += ". " + damage_text(damage());
   if (!noticed.refused_calls.empty()) text += ". " + refused_calls_text(noticed.refused_calls);
   return has_lines ? fmt::format("{}. Its last lines were:\n| {}", text,
                                  fmt::join(shown->last_lines, "\n| "))

@@ -188,10 +188,11 @@ void ServerPrograms::give_up(const std::vector<const ServerProgram*>& replaced, 
       run_.result.exemptions.push_back(
           {"the start of " + server->name() + ", and progress without it", excuse});
     } else if (!server->node.error()) {  // check() reports an error.
+      const std::string crash = server->node.kind_of_crash();
       run_.report({.anomaly = std::string(checkers::anomaly::no_progress),
                    .sentence = format_duration(waited) + " after all faults had ended, " +
                                server->node.failure_reason(),
-                   .variant = "server-not-ready" + server->node.kind_of_crash()});
+                   .variant = crash.empty() ? "server-not-ready" : "server-not-ready " + crash});
     }
   }
   for (ServerProgram* server : missing) server->node.remove();

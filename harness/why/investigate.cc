@@ -6,6 +6,7 @@
 #include <chrono>
 #include <utility>
 
+#include "harness/faults/words.h"
 #include "harness/report/artifact.h"
 #include "harness/scenario/sampling.h"
 #include "harness/why/experiments.h"
@@ -22,9 +23,10 @@ Result<Shrunk> shrink_failure(const Failure& found, const InvestigateOptions& op
   ShrinkOptions search{.rule = found.rule, .jobs = options.jobs, .max_tries = options.max_tries};
   search.on_progress = [&](const ShrinkProgress& now) {
     if (!now.rule.empty())
-      options.on_progress(fmt::format("shrinking {}, {} faults left, leaving out {}", now.rule,
-                                      now.faults, now.what),
-                          now.runs);
+      options.on_progress(
+          fmt::format("shrinking {}, {} left, leaving out {}", now.rule,
+                      counted(static_cast<std::int64_t>(now.faults), "fault"), now.what),
+          now.runs);
   };
   search.is_out_of_time = options.is_out_of_time;
   const bool is_limited = options.shrinking == Extent::within_budget;

@@ -66,3 +66,17 @@ def test_the_processor_time_includes_that_of_a_grandchild():
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as shell:
         shell.stdout.readline()
         assert ProcessorTime(shell.pid).minutes() * 60 == pytest.approx(0.4, abs=0.2)
+
+
+def test_the_hunt_names_a_release_that_it_cannot_take():
+    done = subprocess.run([ROOT / "examples/servers/kafka/hunt", "3.7"], capture_output=True)
+    assert done.returncode == 2 and b"RELEASE is '3.7'" in done.stderr
+
+
+def test_a_release_that_cannot_be_fetched_is_no_finding(folder):
+    (folder / "mvn").write_text("#!/bin/sh\nexit 1")
+    (folder / "mvn").chmod(0o755)
+    variables = {"PATH": f"{folder}:/usr/bin:/bin", "KAFKA_VERSION": "3.7.99"}
+    command = ROOT / "examples/servers/with", "kafka", "true"
+    done = subprocess.run(command, capture_output=True, env=variables)
+    assert done.returncode == 2 and b"could not fetch kafka-3.7.99" in done.stderr

@@ -77,3 +77,34 @@ def test_the_restart_of_one_episode_does_not_shorten_the_next():
         for what in ("was killed", "is ready")
     )
     assert ready - killed >= 3.5
+
+
+# Keeps renaming a file that it has not synced, and fails at its second start.
+RENAMING = """
+import os, sys
+if os.path.exists("/dev/shm/started"): sys.exit("FATAL no second start")
+os.mkdir("/dev/shm/started")
+open("0", "w").write("unsynced")
+print("ready", flush=True)
+for number in range(10**9): os.rename(str(number), str(number + 1))
+"""
+
+
+@pytest.mark.parametrize("kind, blames_disk", [("kill", False), ("power_loss", True)])
+def test_a_rename_that_a_kill_cuts_short_is_no_damage(kind, blames_disk):
+    faults = f'{{ at = "0s", kind = "slow_disk", for = "1s" }}, {{ at = "900ms", kind = "{kind}" }}'
+    head = f'duration = "1s"\nliveness.bound = "2s"\nfault = [{faults}]\n'
+    file = with_store(head, "cd {{data}}; " + python(RENAMING))
+    seeds = run(LIVENESS, file, "--seeds=4", "--json").json["seeds"]
+    assert ("After the last fault of its disk" in str(seeds)) == blames_disk
+
+
+def test_a_hunt_names_a_failed_start_and_says_when_its_report_comes():
+    file = with_store(
+        episodes('kind = "kill"'),
+        "[ ! -e /tmp/s ] || { echo FATAL no; exit 1; }; : > /tmp/s; " + SYNCING_STORE,
+    )
+    hunt = faultline("hunt", "--focus", file, "--first", "--budget=9s", "--shrink-runs=1", status=1)
+    assert "no-progress: server-not-ready FATAL no" in hunt.text
+    assert "Its last lines were:" not in hunt.stderr
+    assert "its report follows after at most 1 run of shrinking" in hunt.stderr

@@ -345,8 +345,9 @@ def test_a_report_replays_in_another_shell_and_folder(folder):
 
 def test_a_mount_is_read_only_and_its_report_replays_in_another_clone(folder):
     (folder / "first/jars").mkdir(parents=True)
-    (folder / "first/jars/one").write_text("content")
-    script = "set -e; realpath {{files}}/lib/one; cat {{files}}/lib/one; ! touch {{files}}/lib/two"
+    for name in "one", *"abcdefg":
+        (folder / "first/jars" / name).write_text("content")
+    script = "set -e; realpath {{files}}/lib/one; cat {{files}}/lib/*; ! touch {{files}}/lib/two"
     programs = server(f"{script} || exit; {IDLE}", 'mounts.lib = "$JARS"'), client(LOSES)
     assert "the variable JARS is not set" in run(2, *programs)
     shutil.copy(folder / "s.toml", folder / "first")
@@ -359,7 +360,8 @@ def test_a_mount_is_read_only_and_its_report_replays_in_another_clone(folder):
     (clone / "jars/one").write_text("changed")
     assert "changed jars/one" in text_of(*words, status=1, cwd=clone)
     shutil.rmtree(clone / "jars")
-    assert "the mount 'lib' is missing: jars" in text_of(*words, status=1, cwd=clone)
+    text = text_of(*words, status=1, cwd=clone)
+    assert "the mount 'lib' is missing: jars" in text and "and 3 more" in text
 
 
 @pytest.mark.parametrize("key", ['mounts.lib = "$TOKEN"', 'inherit_environment = ["TOKEN"]'])
