@@ -81,11 +81,12 @@ def test_the_restart_of_one_episode_does_not_shorten_the_next():
 
 # Keeps renaming a file that it has not synced, and fails at its second start.
 RENAMING = """
-import os, sys
+import os, sys, time
 if os.path.exists("/dev/shm/started"): sys.exit("FATAL no second start")
 os.mkdir("/dev/shm/started")
 open("0", "w").write("unsynced")
 print("ready", flush=True)
+time.sleep(0.7)
 for number in range(10**9): os.rename(str(number), str(number + 1))
 """
 
