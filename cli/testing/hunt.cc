@@ -269,6 +269,13 @@ std::string first_line(const std::string& text) {
   return line.ends_with(':') ? line.substr(0, line.rfind(". ")) : line;
 }
 
+std::string verdict_of(const harness::HuntOutcome& run) {
+  if (!run.rule.empty()) return run.rule + ": " + first_line(run.sentence);
+  if (run.vacuous) return "tested nothing";
+  if (run.has_failed_check) return "valid, but the episodes ended early";
+  return run.statistics.faults.empty() ? "valid, but no fault was injected" : "valid";
+}
+
 // Returns a text such as ", 3 of 40 probes", or an empty string if the system has no probes.
 std::string probes_text(const harness::Tally& tally) {
   if (tally.probes.empty()) return "";
@@ -376,17 +383,12 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
   };
 
   plan.on_long_run = [&](const harness::Attempt& attempt, const harness::HuntOutcome& run) {
-    const std::string without_finding =
-        run.vacuous                     ? "tested nothing"
-        : run.has_failed_check          ? "valid, but the episodes ended early"
-        : run.statistics.faults.empty() ? "valid, but no fault was injected"
-                                        : "valid";
     progress.say(fmt::format(
         "{:5.0f} s  {}, seed {}: {}{}", progress.seconds(), attempt.scenario.name, attempt.seed,
         run.cost.episodes == 0
             ? ""
             : harness::counted(static_cast<std::int64_t>(run.cost.episodes), "episode") + ", ",
-        run.rule.empty() ? without_finding : run.rule + ": " + first_line(run.sentence)));
+        verdict_of(run)));
     if (run.rule.empty() || options.no_reports) return;
     // Only the first run of a cause gets a report, and the profile alone cannot replay the others.
     const std::string file = fmt::format("{}/failed/{}.toml", folder, attempt.seed);
