@@ -52,13 +52,6 @@ std::string share(std::uint64_t part, std::uint64_t whole) {
   return fmt::format("{}.{} %", tenths / 10, tenths % 10);
 }
 
-std::string names(const std::vector<std::string>& list) {
-  constexpr std::size_t shown = 8;
-  if (list.size() <= shown) return fmt::format("{}", fmt::join(list, ", "));
-  return fmt::format("{} and {} more", fmt::join(list.begin(), list.begin() + shown, ", "),
-                     list.size() - shown);
-}
-
 std::string life_text(const std::optional<RecordLife>& life) {
   if (!life) return {};
   std::string text = "      the life of this record:\n";
@@ -72,6 +65,11 @@ std::string life_text(const std::optional<RecordLife>& life) {
 }
 
 }  // namespace
+
+std::string first_names(std::span<const std::string> names, std::size_t count) {
+  if (names.size() <= count) return fmt::format("{}", fmt::join(names, ", "));
+  return fmt::format("{} and {} more", fmt::join(names.first(count), ", "), names.size() - count);
+}
 
 std::string rows_text(std::span<const Row> rows) {
   std::string text;
@@ -157,9 +155,9 @@ std::vector<Row> vacuity_rows(const Vacuity& did, const checkers::Impact& impact
   rows.push_back({"read", fmt::format("{} records in {} polls", did.records_read, did.ok_polls)});
   rows.push_back({"faults", fmt::format("{}, {} of them during an operation", did.faults,
                                         did.faults_overlapping)});
-  if (!did.never_polled.empty()) rows.push_back({"never polled", names(did.never_polled)});
+  if (!did.never_polled.empty()) rows.push_back({"never polled", first_names(did.never_polled, 8)});
   if (!did.never_read_to_end.empty())
-    rows.push_back({"end not read", names(did.never_read_to_end)});
+    rows.push_back({"end not read", first_names(did.never_read_to_end, 8)});
   return rows;
 }
 

@@ -15,6 +15,9 @@
 
 namespace faultline::reports {
 
+/// Returns at most `count` of the names, as in "a, b and 3 more".
+std::string first_names(std::span<const std::string> names, std::size_t count);
+
 /// Formats the rows in two columns. A long text wraps to the next line.
 std::string rows_text(std::span<const Row> rows);
 

@@ -37,6 +37,7 @@
 #include "harness/run/run.h"
 #include "reports/explanation_text.h"
 #include "reports/json_text.h"
+#include "reports/text.h"
 
 namespace faultline::cli {
 namespace {
@@ -217,16 +218,10 @@ std::vector<reports::Row> comparison_with_report(const harness::Failure& page,
   if (page.hash == fmt::format("0x{:016x}", report.hash))
     return {{"replay",
              fmt::format("this run matches the report, event for event (hash {})", page.hash)}};
-  if (std::vector<std::string> changed = harness::changed_files(page.read_files);
-      !changed.empty()) {
-    constexpr std::size_t named_max = 5;
-    if (const std::size_t count = changed.size(); count > named_max + 1) {
-      changed.resize(named_max);
-      changed.push_back(fmt::format("and {} more", count - named_max));
-    }
+  if (const std::vector<std::string> changed = harness::changed_files(page.read_files);
+      !changed.empty())
     return {{"replay", "this run does NOT match the report, and its programs read other files"},
-            reports::list_row("changed", changed)};
-  }
+            {"changed", reports::first_names(changed, 5)}};
   if (page.build == reports::assets::build)
     return {{"replay",
              "this run does NOT match the report, although this build wrote it. A program, its "

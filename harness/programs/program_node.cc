@@ -9,6 +9,7 @@
 #include <array>
 
 #include "harness/programs/template.h"
+#include "reports/text.h"
 #include "runtime/sync.h"
 #include "sim/process/network/socket_address.h"
 
@@ -47,15 +48,6 @@ std::string constant_words(std::string line) {
   return line;
 }
 
-std::string damage_text(std::vector<std::string> damage) {
-  constexpr std::size_t named_max = 5;
-  if (const std::size_t count = damage.size(); count > named_max + 1) {
-    damage.resize(named_max);
-    damage.push_back(fmt::format("and {} more files differed", count - named_max));
-  }
-  return fmt::format("After the last fault of its disk, {}", fmt::join(damage, ", "));
-}
-
 // A failed sync is among them, because Linux then drops the pages that it could not write.
 bool damages_files(sim::FaultKind kind) {
   using enum sim::FaultKind;
@@ -68,10 +60,6 @@ bool is_of_disk(sim::FaultKind kind) {
   using enum sim::FaultKind;
   constexpr std::array errors{read_error, write_error, metadata_error, no_space};
   return damages_files(kind) || std::ranges::count(errors, kind) > 0;
-}
-
-bool may_change_files(sim::FaultKind kind) {
-  return kind == sim::FaultKind::crash || is_of_disk(kind);
 }
 
 bool has_had_fault(const sim::World& world, sim::NodeId node, Time since,
@@ -195,11 +183,6 @@ Result<sim::process::Exit> ProgramNode::run_once(Env& env) {
     run_.events.add("program.started", is_first ? "started" : "was restarted", hooks_.subjects,
                     is_first ? Weight::detail : Weight::notable);
   }
-  damage_ = {.known = damage(),
-             .differences = notes().damage,
-             .has_new_cause =
-                 start_ != nullptr &&
-                 (is_damaged_ || has_had_fault(run_.world, id_, start_->began, may_change_files))};
   start_ = &(hooks_.starts != nullptr ? *hooks_.starts : own_starts_)
                 .emplace_back(ProgramStart{name_, run_.world.now()});
   state_ = State::starting;
@@ -346,13 +329,6 @@ void ProgramNode::run_before_start(std::string name, std::string script) {
   scripts_.emplace_back(std::move(name), std::move(script));
 }
 
-// A start also finds a difference if the last process has ended within a call, such as a rename.
-// That is no damage, so only the differences that follow a fault of the disk count.
-std::vector<std::string> ProgramNode::damage() const {
-  std::vector<std::string> found = notes().damage;
-  return damage_.has_new_cause && found != damage_.differences ? found : damage_.known;
-}
-
 std::string ProgramNode::failure_reason() const {
   if (error_) return name_ + ": " + error_->detail;
 
@@ -363,7 +339,8 @@ std::string ProgramNode::failure_reason() const {
   if (!has_lines) text += ", and has logged nothing";
 
   const sim::process::MachineNotes noticed = notes();
-  if (!damage().empty()) text += ". " + damage_text(damage());
+  if (!noticed.damage.empty())
+    text += ". After the last fault of its disk, " + reports::first_names(noticed.damage, 5);
   if (!noticed.refused_calls.empty()) text += ". " + refused_calls_text(noticed.refused_calls);
   return has_lines ? fmt::format("{}. Its last lines were:\n| {}", text,
                                  fmt::join(shown->last_lines, "\n| "))

@@ -125,19 +125,11 @@ class ProgramNode {
  private:
   enum class State : std::uint8_t { down, starting, ready, stopping, finished, removed };
 
-  /// What was known of the files before the last start.
-  struct Damage {
-    std::vector<std::string> known;
-    std::vector<std::string> differences;  // MachineNotes::damage.
-    bool has_new_cause = false;  // Whether the disk has had a fault since the start before.
-  };
-
   void make_machine();
   bool has_refused_root() const;
   void keep_running(Env& env);
   Result<sim::process::Exit> run_once(Env& env);
   Result<sim::process::Exit> run_process(Env& env);
-  std::vector<std::string> damage() const;
   std::string last_words() const;
   std::string named_cause() const;
   void await_readiness(Env& env);
@@ -169,7 +161,6 @@ class ProgramNode {
   std::deque<std::pair<std::string, std::string>> scripts_;  // See run_before_start().
   RestartPlan restart_after_stop_;
   Time ready_start_began_{};  // Of the last start that became ready.
-  Damage damage_;
   bool is_damaged_ = false;
   bool awaits_line_ = false;
   bool was_ever_ready_ = false;

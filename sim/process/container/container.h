@@ -14,6 +14,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "sim/process/machine.h"
 #include "sim/process/terminal.h"
@@ -23,6 +24,22 @@ namespace faultline::sim::process {
 
 inline constexpr int container_namespaces =
     CLONE_NEWUSER | CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWUTS;
+
+/// The change that a call is making to the data directory. The simulated disk makes it first, and
+/// the kernel's copy follows. If the process ends in between, the two differ at the next start.
+/// That difference is no damage.
+struct UnfinishedChange {
+  /// The paths that the call creates, renames or removes. Anything at or below them may differ.
+  std::vector<std::string> paths{};
+  /// The file that the call writes or resizes, as its inode in the kernel's copy.
+  ino_t file = 0;
+  /// The call writes the bytes from `begin` up to, but not including, `end`.
+  std::uint64_t begin = 0;
+  std::uint64_t end = 0;
+  /// The call may leave the file with any size from `size_min` to `size_max`.
+  std::uint64_t size_min = 0;
+  std::uint64_t size_max = 0;
+};
 
 class Container {
  public:
@@ -74,6 +91,7 @@ class Container {
   /// The mapped files that the last process renamed or removed, keyed by their former path on the
   /// simulated disk.
   std::map<std::string, Descriptor> former_mapped_files;
+  UnfinishedChange unfinished_change;
   /// See note_change(). Only a machine with a `start_seed` has them.
   std::set<std::string> changed_paths;
   bool has_untracked_changes = false;

@@ -98,12 +98,17 @@ Outcome DataDirectory::write(const Descriptor& file, std::string bytes,
   const Result<std::unique_ptr<File>> opened = env_.disk.open(*path, OpenMode::write, no_deadline);
   if (!opened) return failed_call(opened.error());
   const Slice piece = Slice::copy_of(bytes);
+  container_.unfinished_change = {.file = status.st_ino,
+                                  .begin = offset,
+                                  .end = offset + bytes.size(),
+                                  .size_min = size_before,
+                                  .size_max = offset + bytes.size()};
   if (const Result<> written = (*opened)->write_at(offset, std::span(&piece, 1), no_deadline);
       !written) {
     // After a partial append, Linux returns the number of bytes written. It reports the error only
     // at the program's next write.
     const Result<std::uint64_t> size = (*opened)->size();
-    if (!size || *size <= std::max(size_before, offset)) return failed_call(written.error());
+    if (!size || *size <= std::max(size_before, offset)) return fail_change(written.error());
     bytes.resize(*size - offset);
     if (written.error() != Errc::no_space)
       errors_due_[status.st_ino] = failed_call(written.error());
@@ -112,6 +117,7 @@ Outcome DataDirectory::write(const Descriptor& file, std::string bytes,
   const long result = position ? ::pwrite(file.number(), bytes.data(), bytes.size(), *position)
                                : ::write(file.number(), bytes.data(), bytes.size());
   if (result < 0) return -errno;
+  container_.unfinished_change = {};
   scheduler_.read_clocks();
   touch(file, scheduler_.wall());
   container_.notes.written_bytes += bytes.size();
@@ -130,9 +136,14 @@ long DataDirectory::resize(Thread& thread, const Descriptor& file, std::uint64_t
 
   const Result<std::unique_ptr<File>> opened = env_.disk.open(*path, OpenMode::write, no_deadline);
   if (!opened) return failed_call(opened.error());
+  // The caller resizes the kernel's copy. This change then allows only the size that the copy has,
+  // so it need not be cleared.
+  const std::uint64_t after =
+      takes_space ? std::max(size, static_cast<std::uint64_t>(status.st_size)) : size;
+  container_.unfinished_change = {.file = status.st_ino, .size_min = after, .size_max = after};
   const Result<> resized =
       takes_space ? (*opened)->allocate(size, no_deadline) : (*opened)->truncate(size, no_deadline);
-  return resized ? 0 : failed_call(resized.error());
+  return resized ? 0 : fail_change(resized.error());
 }
 
 // Runs `sync` in a fiber while the calling thread waits. On success, the system call returns

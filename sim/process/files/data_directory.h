@@ -79,6 +79,8 @@ class DataDirectory {
   void keep_mapped_content(const FileName& name, const std::string& path);
   long after_change(Thread& thread, const Result<>& changed, const std::string& path,
                     bool is_to_exist);
+  long finish_change(Thread& thread);
+  long fail_change(const Error& error);
 
   // data_directory_restore.cc
   Result<> restore_directory(const std::string& path);

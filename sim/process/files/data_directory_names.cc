@@ -43,13 +43,13 @@ long DataDirectory::create(Thread& thread, const FileName& name, mode_t type) {
   const std::optional<std::string> path = path_of(name);
   const bool is_new = path && is_on_disk(type) && name.suits(type) && name.status().st_nlink == 0;
   if (!is_new || !may_write(thread, name.directory)) return thread.tracee.carry_out();
+  container_.unfinished_change = {.paths = {*path}};
   if (S_ISDIR(type))
     return after_change(thread, env_.disk.create_directory(*path, no_deadline), *path, true);
 
   // If the file was created despite an error, the next attempt finds an empty file.
   const Result<std::unique_ptr<File>> made = env_.disk.open(*path, OpenMode::create, no_deadline);
-  return !made && is_disk_fault(made.error()) ? failed_call(made.error())
-                                              : thread.tracee.carry_out();
+  return !made && is_disk_fault(made.error()) ? fail_change(made.error()) : finish_change(thread);
 }
 
 long DataDirectory::link(Thread& thread, const FileName& from, const FileName& to) {
@@ -62,6 +62,7 @@ long DataDirectory::link(Thread& thread, const FileName& from, const FileName& t
   if (!source) return -EXDEV;
   if (from.ends_with_slash || to.ends_with_slash) return thread.tracee.carry_out();
   if (S_ISLNK(from.status().st_mode)) return -EPERM;
+  container_.unfinished_change = {.paths = {*target}};
   return after_change(thread, env_.disk.link(*source, *target, no_deadline), *target, true);
 }
 
@@ -72,6 +73,7 @@ long DataDirectory::remove(Thread& thread, const FileName& name, bool is_directo
   if (!is_removable || !may_write(thread, name.directory)) return thread.tracee.carry_out();
 
   keep_mapped_content(name, *path);
+  container_.unfinished_change = {.paths = {*path}};
   const Result<> removed = is_directory ? env_.disk.remove_directory(*path, no_deadline)
                                         : env_.disk.remove(*path, no_deadline);
   return after_change(thread, removed, *path, false);
@@ -96,6 +98,7 @@ long DataDirectory::rename(Thread& thread, const FileName& from, const FileName&
 
   if (!is_on_disk(from.status().st_mode)) return remove(thread, to, false);
   keep_mapped_content(from, *source);
+  container_.unfinished_change = {.paths = {*source, *target}};
   return after_change(thread, env_.disk.rename(*source, *target, no_deadline), *source, false);
 }
 
@@ -103,14 +106,27 @@ long DataDirectory::rename(Thread& thread, const FileName& from, const FileName&
 // make the same change.
 long DataDirectory::after_change(Thread& thread, const Result<>& changed, const std::string& path,
                                  bool is_to_exist) {
-  if (changed || !is_disk_fault(changed.error())) return thread.tracee.carry_out();
+  if (changed || !is_disk_fault(changed.error())) return finish_change(thread);
 
   const Result<std::vector<DirectoryEntry>> entries =
       env_.disk.list(parent_path(path), no_deadline);
   const std::string name = std::filesystem::path(path).filename();
   if (entries && (std::ranges::count(*entries, name, &DirectoryEntry::name) > 0) == is_to_exist)
-    thread.tracee.carry_out();
-  return failed_call(changed.error());
+    finish_change(thread);
+  return fail_change(changed.error());
+}
+
+// Makes the change in the kernel's copy. That fails if the process has ended meanwhile.
+long DataDirectory::finish_change(Thread& thread) {
+  const long result = thread.tracee.carry_out();
+  if (result >= 0) container_.unfinished_change = {};
+  return result;
+}
+
+// After a fault of the disk, whatever the call has left there is damage.
+long DataDirectory::fail_change(const Error& error) {
+  if (is_disk_fault(error)) container_.unfinished_change = {};
+  return failed_call(error);
 }
 
 }  // namespace faultline::sim::process

@@ -1,6 +1,6 @@
 // Restores the kernel's copy of the data directory before a program starts. Until then the copy
-// holds the data that the previous process wrote, so any difference from the simulated disk is
-// damage from a fault.
+// holds the data that the previous process wrote, so a difference from the simulated disk is damage
+// from a fault, unless the last call of that process explains it.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -16,16 +16,32 @@ constexpr std::size_t page_bytes = 4096;
 constexpr Duration retry_pause = 100ms;
 constexpr Duration retries_timeout = 2s;
 
-// Writes `bytes` at `offset`, and returns whether this changed the file.
-Result<bool> overwrite(const Descriptor& file, std::uint64_t offset, std::string_view bytes) {
+// Writes `bytes` at `offset`, and returns whether this changed a byte that `change` does not write.
+Result<bool> overwrite(const Descriptor& file, std::uint64_t offset, std::string_view bytes,
+                       const UnfinishedChange& change) {
   std::string old(bytes.size(), '\0');
   if (::pread(file.number(), old.data(), old.size(), static_cast<off_t>(offset)) >= 0 &&
       old == bytes)
     return false;
-  if (::pwrite(file.number(), bytes.data(), bytes.size(), static_cast<off_t>(offset)) ==
+  if (::pwrite(file.number(), bytes.data(), bytes.size(), static_cast<off_t>(offset)) !=
       std::ssize(bytes))
-    return true;
-  return Error(Errc::io_error, "the program's files do not fit into memory");
+    return Error(Errc::io_error, "the program's files do not fit into memory");
+  if (change.file != file.status().st_ino) return true;
+
+  for (std::size_t at = 0; at < bytes.size(); ++at)
+    if (old[at] != bytes[at] && (offset + at < change.begin || offset + at >= change.end))
+      return true;
+  return false;
+}
+
+bool explains_path(const UnfinishedChange& change, const std::string& path) {
+  return std::ranges::any_of(change.paths, [&](const std::string& changed) {
+    return path == changed || path.starts_with(changed + "/");
+  });
+}
+
+bool explains_size(const UnfinishedChange& change, ino_t file, std::uint64_t size) {
+  return change.file == file && change.size_min <= size && size <= change.size_max;
 }
 
 }  // namespace
@@ -39,6 +55,7 @@ Result<> DataDirectory::restore() {
   std::vector<std::string> earlier = std::exchange(container_.notes.damage, {});
   TRY(restore_directory(""));
   container_.former_mapped_files.clear();
+  container_.unfinished_change = {};
   if (container_.notes.damage.empty() || container_.notes.written_bytes == 0)
     container_.notes.damage = std::move(earlier);
   return {};
@@ -77,7 +94,9 @@ Result<> DataDirectory::restore_directory(const std::string& path) {
     if (stays) continue;
 
     fs::remove_all(old.path(), failure);
-    if (was_on_disk) container_.notes.damage.push_back(path_below(path, name) + " was gone");
+    if (const std::string gone = path_below(path, name);
+        was_on_disk && !explains_path(container_.unfinished_change, gone))
+      container_.notes.damage.push_back(gone + " was gone");
   }
   if (failure)
     return Error(Errc::io_error,
@@ -117,19 +136,24 @@ Result<> DataDirectory::restore_file(const std::string& path) {
   const bool has_changed = TRY(copy_content(*file, size, copy));
   touch(copy, exists ? duration_of(old.st_mtim).value_or(Duration{}) : scheduler_.wall());
 
+  if (!exists) adopt(path);
+
+  const UnfinishedChange& change = container_.unfinished_change;
+  const auto old_size = static_cast<std::uint64_t>(old.st_size);
+  if (explains_path(change, path)) return {};
+
   std::vector<std::string>& damage = container_.notes.damage;
   if (!exists) {
-    adopt(path);
     damage.push_back(path + " was there again");
-  } else if (size != static_cast<std::uint64_t>(old.st_size)) {
-    damage.push_back(fmt::format("{} had {} bytes instead of {}", path, size, old.st_size));
+  } else if (size != old_size && !explains_size(change, old.st_ino, size)) {
+    damage.push_back(fmt::format("{} had {} bytes instead of {}", path, size, old_size));
   } else if (has_changed) {
     damage.push_back(path + " had other content");
   }
   return {};
 }
 
-// Returns whether the copy has changed. An unreadable page becomes zeros in the copy. When the
+// Returns whether the content was damaged. An unreadable page becomes zeros in the copy. When the
 // program reads that page, it gets the error from the simulated disk.
 Result<bool> DataDirectory::copy_content(File& file, std::uint64_t size, const Descriptor& copy) {
   if (::ftruncate(copy.number(), static_cast<off_t>(size)) != 0)
@@ -145,7 +169,8 @@ Result<bool> DataDirectory::copy_content(File& file, std::uint64_t size, const D
     }
 
     const std::string zeros(bytes ? 0 : std::min(step, size - offset), '\0');
-    if (TRY(overwrite(copy, offset, bytes ? as_text(bytes->bytes()) : zeros))) has_changed = true;
+    const std::string_view content = bytes ? as_text(bytes->bytes()) : zeros;
+    if (TRY(overwrite(copy, offset, content, container_.unfinished_change))) has_changed = true;
     offset += step;
   }
   return has_changed;
