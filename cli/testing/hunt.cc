@@ -272,6 +272,7 @@ std::string first_line(const std::string& text) {
 std::string verdict_of(const harness::HuntOutcome& run) {
   if (!run.rule.empty()) return run.rule + ": " + first_line(run.sentence);
   if (run.vacuous) return "tested nothing";
+  if (run.has_excused_exit) return "valid, but a server ended by itself after damage to its files";
   if (run.has_failed_check) return "valid, but the episodes ended early";
   return run.statistics.faults.empty() ? "valid, but no fault was injected" : "valid";
 }
@@ -288,10 +289,9 @@ void print_hunt(const TestProgram& program, const harness::Tally& tally, const s
   if (tally.impact.any())
     fmt::print("{}{}\n", tally.headline(),
                tally.causes.empty() ? "; the profiles allow that, so it is no finding" : "");
-  fmt::print(
-      "{} runs in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states{}\n",
-      tally.runs, tally.seconds, tally.forked, tally.vacuous, tally.simulated_seconds,
-      tally.states.size(), probes_text(tally));
+  fmt::print("{} in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states{}\n",
+             runs_text(tally.runs), tally.seconds, tally.forked, tally.vacuous,
+             tally.simulated_seconds, tally.states.size(), probes_text(tally));
   std::vector<reports::Row> conditions;
   for (const auto& [label, text] : tally.conditions) conditions.push_back({label, text});
   for (const checkers::Examined& set : tally.statistics.examined) {
@@ -301,10 +301,7 @@ void print_hunt(const TestProgram& program, const harness::Tally& tally, const s
   }
   if (tally.statistics.faults.empty() && tally.causes.empty())
     conditions.push_back({"injected", "nothing"});
-  if (tally.excused > 0)
-    conditions.push_back(
-        {"not demanded", fmt::format("in {} a server ended by itself, after damage to its files",
-                                     runs_text(tally.excused))});
+  if (tally.excused > 0) conditions.push_back({"not demanded", tally.excused_text()});
   fmt::print("{}", reports::rows_text(conditions));
 
   // A hunt that stopped at its first finding has not looked for the other probes.

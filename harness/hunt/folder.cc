@@ -7,6 +7,7 @@
 
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
+#include "harness/faults/words.h"
 #include "harness/report/index.h"
 #include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
@@ -88,7 +89,8 @@ reports::Overview overview_of(const Tally& tally) {
   reports::Overview overview{
       .name = "hunt",
       .verdict = found > 0 ? "failed" : verdict_text(without_findings, tally.impact),
-      .headline = fmt::format("{} finding{} in {} runs", found, found == 1 ? "" : "s", tally.runs),
+      .headline = counted(static_cast<std::int64_t>(found), "finding") + " in " +
+                  counted(static_cast<std::int64_t>(tally.runs), "run"),
       .failed = found > 0 || is_vacuous,
       .warns = tally.impact.any(),
       .conditions = {tally.conditions.begin(), tally.conditions.end()},
@@ -96,6 +98,7 @@ reports::Overview overview_of(const Tally& tally) {
       .statistics = tally.statistics};
 
   if (tally.impact.any()) overview.facts.emplace_back("lost", tally.headline());
+  if (tally.excused > 0) overview.facts.emplace_back("not demanded", tally.excused_text());
   overview.facts.emplace_back("runs", fmt::format("{} in {:.0f} s", tally.runs, tally.seconds));
   overview.facts.emplace_back("states of the system", std::to_string(tally.states.size()));
   overview.facts.emplace_back("code never reached",

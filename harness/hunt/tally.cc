@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "harness/faults/words.h"
 #include "harness/run/run.h"
 #include "reports/impact_json.h"
 
@@ -86,6 +87,11 @@ std::vector<std::string> Tally::never_reached() const {
     if (count == 0) names.push_back(probe);
   }
   return names;
+}
+
+std::string Tally::excused_text() const {
+  return fmt::format("in {} a server ended by itself, after damage to its files",
+                     counted(static_cast<std::int64_t>(excused), "run"));
 }
 
 std::string Tally::headline() const {

@@ -73,6 +73,8 @@ struct Tally {
   std::vector<std::string> never_reached() const;
   /// Describes the impact in one line. The text is empty if there is no impact.
   std::string headline() const;
+  /// Describes `excused` in one line.
+  std::string excused_text() const;
 };
 
 std::string tally_json(const Tally& tally);

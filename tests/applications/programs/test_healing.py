@@ -48,8 +48,10 @@ def test_an_exit_that_damage_excuses_is_shown(seeds):
 
 def test_a_hunt_counts_the_runs_in_which_damage_has_excused_an_exit():
     file = with_store(episodes('kind = "sync_error", for = "1s", share = 1'), SYNCING_STORE)
-    text = faultline("hunt", "--focus", file, "--runs=2", "--jobs=1").text
-    assert "in 2 runs a server ended by itself" in text
+    hunt = faultline("hunt", "--focus", file, "--runs=1", "--jobs=1", "--out=out")
+    assert "1 run in " in hunt.text and "in 1 run a server ended by itself" in hunt.text
+    assert "valid, but a server ended by itself" in hunt.stderr
+    assert "in 1 run a server ended by itself" in pathlib.Path("out/index.html").read_text()
 
 
 def test_a_client_that_is_still_stopping_at_the_end_of_its_episode_starts_again():
@@ -79,25 +81,50 @@ def test_the_restart_of_one_episode_does_not_shorten_the_next():
     assert ready - killed >= 3.5
 
 
-# Keeps renaming a file that it has not synced, and fails at its second start.
-RENAMING = """
+# Keeps changing files that it has not synced, and fails at its second start.
+CHANGING = """
 import os, sys, time
 if os.path.exists("/dev/shm/started"): sys.exit("FATAL no second start")
 os.mkdir("/dev/shm/started")
-open("0", "w").write("unsynced")
+file = open("0", "wb", 0)
+file.write(b"unsynced")
+os.link("0", "link")
 print("ready", flush=True)
-time.sleep(0.7)
-for number in range(10**9): os.rename(str(number), str(number + 1))
+time.sleep(0.3)
+try: os.rename("0", "refused")
+except OSError: time.sleep(0.4)
+for number in range(10**9): CALL
 """
+CALLS = {
+    "rename": "os.rename(str(number), str(number + 1))",
+    "append": 'file.write(b"more")',
+    "overwrite": 'os.pwrite(file.fileno(), b"%08d" % number, 0)',
+    "truncate": "file.truncate(number + 9)",
+    "create": 'open(str(number + 1), "w")',
+    "append to a link": 'open("link", "ab", 0).write(b"more")',
+    "none": "time.sleep(9)",
+}
 
 
-@pytest.mark.parametrize("kind, blames_disk", [("kill", False), ("power_loss", True)])
-def test_a_rename_that_a_kill_cuts_short_is_no_damage(kind, blames_disk):
-    faults = f'{{ at = "0s", kind = "slow_disk", for = "1s" }}, {{ at = "900ms", kind = "{kind}" }}'
+def blames_disk(call, kind, words="After the last fault of its disk"):
+    """Ends the server within `call`, after a fault of its disk that has changed nothing."""
+    faults = f"""{{ at = "0s", kind = "slow_disk", for = "1s" }},
+        {{ at = "0s", kind = "read_only", for = "600ms" }}, {{ at = "900ms", kind = "{kind}" }}"""
     head = f'duration = "1s"\nliveness.bound = "2s"\nfault = [{faults}]\n'
-    file = with_store(head, "cd {{data}}; " + python(RENAMING))
+    file = with_store(head, "cd {{data}}; " + python(CHANGING.replace("CALL", CALLS[call])))
     seeds = run(LIVENESS, file, "--seeds=4", "--json").json["seeds"]
-    assert ("After the last fault of its disk" in str(seeds)) == blames_disk
+    assert "FATAL no second start" in str(seeds)
+    return re.search(words, str(seeds)) is not None
+
+
+@pytest.mark.parametrize("call", CALLS)
+def test_a_call_that_a_kill_cuts_short_is_no_damage(call):
+    assert not blames_disk(call, "kill")
+
+
+@pytest.mark.parametrize("call", ["append", "overwrite", "none"])
+def test_what_a_power_loss_takes_from_a_file_is_damage_whatever_the_last_call_was(call):
+    assert blames_disk(call, "power_loss", r"disk, 0 (was gone|had)")
 
 
 def test_a_hunt_names_a_failed_start_and_says_when_its_report_comes():
