@@ -1,10 +1,11 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 if(CMAKE_SOURCE_DIR STREQUAL CMAKE_CURRENT_SOURCE_DIR)
   include(cmake/Defaults.cmake)
 endif()
 project(faultline VERSION 0.1.0 LANGUAGES C CXX)
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_C_STANDARD 23)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
@@ -16,10 +17,10 @@ option(FAULTLINE_SANITIZE
   "AddressSanitizer, UndefinedBehaviorSanitizer and, with clang, the fuzzers" OFF)
 option(FAULTLINE_COVERAGE "Count the lines and branches of the servers that a run reaches (clang)"
   OFF)
-option(FAULTLINE_TSAN "ThreadSanitizer (clang: gcc 12 costs 870 KB a fiber)" OFF)
+option(FAULTLINE_TSAN "ThreadSanitizer (clang)" OFF)
 option(FAULTLINE_LIGHT "Optimise lightly and without the profile, to compile sooner" OFF)
 set(FAULTLINE_PROFILE "" CACHE STRING
-  "\"use\" the profile under tools/, or \"record\" a new one (clang 19)")
+  "\"use\" the profile under tools/, or \"record\" a new one (clang 22)")
 set(FAULTLINE_UNITS "" CACHE STRING
   "What is compiled as one unit: \"large\", \"component\" or \"source\" (cmake/Units.cmake)")
 

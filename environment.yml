@@ -5,15 +5,15 @@ channels:
   - conda-forge
   - nodefaults
 dependencies:
-  - clangxx 19.*
+  - clangxx 22.*
   - sysroot_linux-64 2.34.*  # On arm64, this is sysroot_linux-aarch64.
   - binutils  # The compiler brings ar only under a prefixed name, which CMake does not find.
-  - cmake >=3.25
+  - cmake >=4.4
   - ninja
   - pkg-config
   - ccache
   - mold
-  - nodejs  # Its npm installs dygraphs.
+  - nodejs >=26  # Its npm installs dygraphs.
 
   # cmake/libraries.txt says which part needs each of these.
   - libboost-devel >=1.81
@@ -38,9 +38,5 @@ dependencies:
   # ./dev test
   - catch2
   - rapidcheck
-  - python 3.12.*
-  - pytest
-  - python-confluent-kafka
-  - kafka-python
-  - kazoo
+  - python 3.15.*  # Its libraries are in tests/requirements.txt.
   - kafkacat

@@ -70,11 +70,13 @@ endif()
 add_library(faultline_headers INTERFACE)
 target_include_directories(faultline_headers
   INTERFACE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/lib)
-target_compile_features(faultline_headers INTERFACE cxx_std_20)
+target_compile_features(faultline_headers INTERFACE cxx_std_23)
 target_compile_options(faultline_headers INTERFACE -fstack-clash-protection)
 include_directories(${PROJECT_BINARY_DIR}/generated)
 
 set(FAULTLINE_WARNINGS -Wall -Wextra -Wpedantic -Wshadow -Wconversion)
+# TRY needs __COUNTER__, which both compilers have and the standard lacks.
+list(APPEND FAULTLINE_WARNINGS $<$<CXX_COMPILER_ID:Clang>:-Wno-c2y-extensions>)
 if(CMAKE_UNITY_BUILD)
   # With several sources in one, a local name may be that of a neighbour's constant, and g++ takes
   # each source for a header.
@@ -103,7 +105,7 @@ function(faultline_precompiled_header KIND)
   endif()
   add_custom_command(OUTPUT ${result}.sum
     DEPENDS ${result} VERBATIM COMMAND_EXPAND_LISTS
-    COMMAND ${CMAKE_CXX_COMPILER} ${flags} -std=c++20 -DFMT_SHARED
+    COMMAND ${CMAKE_CXX_COMPILER} ${flags} -std=c++23 -DFMT_SHARED
       "-I$<JOIN:${folders},;-I>" -E -P -x c++ ${header} -o ${result}.sum)
   add_custom_target(${target}_header DEPENDS ${result}.sum)
   add_dependencies(${target}_header ${target})

@@ -4,7 +4,7 @@
 # The compiler cannot check that, because it gets the sources of many components at once. RULES sets
 # COMPONENT, its FOLDERS, and the folders that are VISIBLE to it. It is enough to read the direct
 # includes: what a visible header includes is visible too.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 include(${RULES})
 file(REMOVE ${RULES}.checked)
 

@@ -4,18 +4,18 @@
 # all that is missing. FAULTLINE_WITH lists the optional parts whose libraries are there.
 set(missing "")
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-  set(minimum 19)
+  set(minimum 22)
 else()
-  set(minimum 12)
+  set(minimum 16)
 endif()
 if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS minimum)
-  string(APPEND missing "  clang 19 or g++ 12, or newer (${CMAKE_CXX_COMPILER} is version "
+  string(APPEND missing "  clang 22 or g++ 16, or newer (${CMAKE_CXX_COMPILER} is version "
     "${CMAKE_CXX_COMPILER_VERSION}); then delete ${CMAKE_BINARY_DIR}\n")
 endif()
 if(FAULTLINE_SANITIZE OR FAULTLINE_TSAN OR FAULTLINE_COVERAGE OR CMAKE_CROSSCOMPILING
   OR FAULTLINE_PROFILE STREQUAL "record")
   if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-    string(APPEND missing "  clang 19 or newer, which this preset needs; then unset CXX, "
+    string(APPEND missing "  clang 22 or newer, which this preset needs; then unset CXX, "
       "and delete ${CMAKE_BINARY_DIR}\n")
   endif()
 endif()

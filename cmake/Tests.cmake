@@ -39,8 +39,8 @@ function(faultline_test NAME)
   faultline_remember(test_${program} INCLUDES ${ARG_INCLUDES})
 endfunction()
 
-# The system's Python, not that of a version manager: the tests need the packages that come with it.
-find_program(FAULTLINE_PYTHON python3 HINTS $ENV{CONDA_PREFIX}/bin /usr/bin)
+# ./dev makes this virtual environment from tests/requirements.txt.
+find_program(FAULTLINE_PYTHON python3 HINTS ${PROJECT_SOURCE_DIR}/build/python/bin)
 
 function(faultline_add_test_programs)
   add_custom_target(unit_tests)

@@ -4,7 +4,6 @@
 # test_as_root FOLDER VARIABLE [PYTEST ARGS]: runs the tests of that folder below tests/.
 test_as_root() {
   local as_root=()
-  need python3-pytest
   ((EUID == 0)) || as_root=(sudo)
   "${as_root[@]}" env "$2" FAULTLINE_GLIBC="${FAULTLINE_GLIBC:-}" \
     "$PYTHON" -B -m pytest --tier all --verbose "$ROOT/tests/$1" "${@:3}" 9>&-
@@ -55,6 +54,7 @@ cmd_release() {
     preset=aarch64 sysroot=$ROOT/build/sysroot-aarch64
   fi
   need "${BUILD_PACKAGES[@]}" "${RELEASE_PACKAGES[@]}"
+  need_java
   with_app
   locked dist
   local portable=$ROOT/build/$preset/portable stage=$ROOT/build/stage/$arch

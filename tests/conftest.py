@@ -2,6 +2,7 @@
 
 import os
 import subprocess
+import sys
 
 import pytest
 
@@ -10,6 +11,8 @@ from support import program
 pytest_plugins = ("support.tiers", "support.ctest_list")
 # CTest sets this for our own pytest. One that a test starts needs its plugins, as for a user.
 os.environ.pop("PYTEST_DISABLE_PLUGIN_AUTOLOAD", None)
+# A program that a test starts as `python3` needs the same libraries, also without ./dev.
+os.environ["PATH"] = os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"]
 
 
 @pytest.fixture

@@ -62,7 +62,7 @@ def hot_functions(profile):
     """(name, hash) of each. The name of a local function begins with that of its source and a
     semicolon."""
     listing = subprocess.run(
-        ["llvm-profdata-19", "show", "--all-functions", "--counts", profile],
+        ["llvm-profdata-22", "show", "--all-functions", "--counts", profile],
         check=True,
         capture_output=True,
         text=True,

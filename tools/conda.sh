@@ -2,7 +2,7 @@
 # Debian. environment.yml lists them. tools/packages.sh sources this file.
 # shellcheck shell=bash disable=SC2034
 
-DYGRAPHS_VERSION=2.2.1
+DYGRAPHS_VERSION=2.2.2
 
 # Prints nothing if there is none.
 conda_program() {
@@ -41,7 +41,6 @@ use_conda() {
     PATH=$CONDA_PREFIX/bin:$PATH
   fi
   export CC=$CONDA_PREFIX/bin/clang CXX=$CONDA_PREFIX/bin/clang++ CMAKE_PREFIX_PATH=$CONDA_PREFIX
-  PYTHON=$CONDA_PREFIX/bin/python3
 
   # conda-forge lacks the library that draws the plots of a report, and has kcat by its old name.
   [[ -d $CONDA_PREFIX/lib/node_modules/dygraphs ]] ||

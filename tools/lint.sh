@@ -1,35 +1,22 @@
 # `./dev lint` and `./dev format`. ./dev sources this file.
 # shellcheck shell=bash disable=SC2164  # ./dev has set -e.
 
-# Debian 12 has no ruff, so it comes from PyPI.
-RUFF_VERSION=0.17.8
-RUFF_HOME=$ROOT/build/ruff-$RUFF_VERSION
-
 # The tracked files that end as one of the patterns says, NUL-separated.
 tracked() { git -C "$ROOT" ls-files -z -- "$@"; }
 
-need_ruff() {
-  [[ ! -x $RUFF_HOME/bin/ruff ]] || return 0
-  need python3 python3-venv
-  "$PYTHON" -m venv "$RUFF_HOME"
-  "$RUFF_HOME/bin/python" -m pip install --quiet --disable-pip-version-check \
-    "ruff==$RUFF_VERSION" >&2
-}
-
-run_ruff() { tracked '*.py' | xargs -0r "$RUFF_HOME/bin/ruff" "$@" --quiet --no-cache >&2; }
+run_ruff() { tracked '*.py' | xargs -0r ruff "$@" --quiet --no-cache >&2; }
 
 cmd_format() {
-  need clang-format-19
-  need_ruff
+  need clang-format-22
   cd "$ROOT"
-  tracked '*.cc' '*.h' | xargs -0r -P "$JOBS" -n 32 clang-format-19 -i
+  tracked '*.cc' '*.h' | xargs -0r -P "$JOBS" -n 32 clang-format-22 -i
   run_ruff format
 }
 
 # Each check adds what has failed to the array `failed`.
 lint_text() {
   say "lint: format"
-  tracked '*.cc' '*.h' | xargs -0r -P "$JOBS" -n 32 clang-format-19 --dry-run -Werror >&2 ||
+  tracked '*.cc' '*.h' | xargs -0r -P "$JOBS" -n 32 clang-format-22 --dry-run -Werror >&2 ||
     failed+=(format)
 
   say "lint: the mutants apply"
@@ -39,7 +26,6 @@ lint_text() {
   "$PYTHON" tools/style.py >&2 || failed+=(style)
 
   say "lint: scripts"
-  need_ruff
   git grep -lzE '^#!.*\b(ba)?sh\b|^# shellcheck shell' -- . ':!*.md' ':!*.py' ':!*.cc' |
     xargs -0r shellcheck --severity=warning >&2 || failed+=(shellcheck)
   run_ruff check || failed+=(ruff)

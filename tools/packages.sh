@@ -9,6 +9,8 @@ SYSTEM=$( (. /etc/os-release && printf '%s-%s' "${ID:-}" "${VERSION_ID:-}") 2>/d
 
 # shellcheck source=tools/conda.sh
 . "$ROOT/tools/conda.sh"
+# shellcheck source=tools/languages.sh
+. "$ROOT/tools/languages.sh"
 
 # The packages of the libraries in cmake/libraries.txt whose part matches the expression.
 library_packages() {
@@ -19,31 +21,26 @@ library_packages() {
 }
 
 mapfile -t BUILD_PACKAGES < <(library_packages 'core|io_uring|jemalloc|plots')
-# The properties of the examples are Python scripts.
-BUILD_PACKAGES+=(clang-19 g++ cmake ninja-build pkg-config ccache mold python3)
+BUILD_PACKAGES+=(clang-22 g++ ninja-build pkg-config ccache mold)
 mapfile -t APP_PACKAGES < <(library_packages 'app.*')
 mapfile -t UNIT_PACKAGES < <(library_packages tests)
 # `./dev test` needs no database and no browser.
-TEST_PACKAGES=("${UNIT_PACKAGES[@]}" git kcat openssl iproute2 python3 python3-pytest
-  python3-confluent-kafka python3-kafka python3-kazoo)
+TEST_PACKAGES=("${UNIT_PACKAGES[@]}" git kcat openssl iproute2)
 CI_PACKAGES=(ca-certificates chromium graphviz libgtest-dev make mariadb-server nats-server
-  parallel postgresql prometheus rabbitmq-server redis-server strace python3-venv python3-grpcio
-  python3-pika python3-psycopg2 python3-pymysql python3-redis)
-NIGHTLY_PACKAGES=(default-jdk-headless etcd-server libpython3.13-testsuite maven munge nodejs npm
-  python3-yaml slurm-client slurmctld slurmd zookeeper-bin)
-SANITIZER_PACKAGES=(libclang-rt-19-dev)
-LINT_PACKAGES=(clang-format-19 clang-tidy-19 git python3 python3-venv shellcheck)
-PROFILE_PACKAGES=(libclang-rt-19-dev llvm-19 kcat)
-SERVER_PACKAGES=(postgresql python3-psycopg2 redis-server python3-redis etcd-server rabbitmq-server
-  python3-pika)
+  parallel postgresql prometheus rabbitmq-server redis-server strace)
+NIGHTLY_PACKAGES=(etcd-server libpython3.13-testsuite munge slurm-client slurmctld slurmd
+  zookeeper-bin)
+SANITIZER_PACKAGES=(libclang-rt-22-dev)
+LINT_PACKAGES=(clang-format-22 clang-tidy-22 git shellcheck)
+PROFILE_PACKAGES=(libclang-rt-22-dev llvm-22 kcat)
+SERVER_PACKAGES=(postgresql redis-server etcd-server rabbitmq-server)
 DEBIAN_PACKAGES=(build-essential debhelper)
-DEBIAN_TEST_PACKAGES=(debootstrap lintian procps python3 systemd-container)
+DEBIAN_TEST_PACKAGES=(debootstrap lintian procps systemd-container)
 IMAGE_TEST_PACKAGES=("${DEBIAN_PACKAGES[@]}" aardvark-dns debootstrap iproute2 iptables netavark
   podman runc systemd-container)
 NIGHTLY_PACKAGES+=("${IMAGE_TEST_PACKAGES[@]}")
-RELEASE_PACKAGES=(default-jdk-headless dpkg-dev make maven nasm python3)
-RELEASE_TEST_PACKAGES=(bubblewrap debootstrap llvm-19 procps python3-venv python3-yaml
-  python3-confluent-kafka systemd-container)
+RELEASE_PACKAGES=(dpkg-dev make nasm)
+RELEASE_TEST_PACKAGES=(bubblewrap debootstrap llvm-22 procps systemd-container)
 
 is_debian_12() { [[ $SYSTEM == debian-12 ]]; }
 is_known_system() { [[ $SYSTEM =~ ^(debian-12|debian-13|ubuntu-24\.04)$ ]]; }
@@ -67,7 +64,7 @@ local_names() {
 }
 
 # Prints those of the packages given that are not installed. One dpkg-query checks all of them, in
-# about 20 ms. One may provide another: NodeSource's nodejs has npm, and conflicts with Debian's.
+# about 20 ms. One package may provide another.
 missing_packages() {
   local names installed package
   mapfile -t names < <(local_names "$@")
@@ -148,9 +145,9 @@ has_version() {
 
 # Prints each tool of the build that is missing. CMake looks for the libraries.
 missing_tools() {
-  has_version 19 clang++{-19,-20,-21,} || has_version 12 "${CXX:-c++}" ||
-    echo "clang 19 or newer, or g++ 12 or newer (which builds a slower program)"
-  has_version 3.25 cmake || echo "CMake 3.25 or newer"
+  has_version 22 clang++{-22,-23,} || has_version 16 "${CXX:-c++}" ||
+    echo "clang 22 or newer, or g++ 16 or newer (which builds a slower program)"
+  has_version 4.4 cmake || echo "CMake 4.4 or newer"
   has_version 1.11 ninja || echo "Ninja 1.11 or newer"
   has_version 0.29 pkg-config || echo "pkg-config 0.29 or newer"
 }
@@ -168,16 +165,17 @@ can_install() {
 # Sets TOOLCHAIN to where the compiler and the libraries come from: apt, conda or system. The last
 # means that the user has installed them. A clone that has begun with conda stays with it.
 choose_toolchain() {
-  PYTHON=/usr/bin/python3 JEMALLOC='' TOOLCHAIN=conda
+  JEMALLOC='' TOOLCHAIN=conda
   if [[ ${FAULTLINE_CONDA:-OFF} == ON ]] || has_conda_environment; then
     use_conda
   elif is_known_system &&
     { [[ -z $(missing_packages "${BUILD_PACKAGES[@]}") ]] || can_install; }; then
     TOOLCHAIN=apt JEMALLOC=libjemalloc.so.2
+    need_tool CMake 4.4 cmake 'cmake>=4.4'
   elif [[ ! -f $ROOT/build/$PRESET/build.ninja && -n $(conda_program) ]]; then
     use_conda
   elif [[ -z $(missing_tools) ]]; then
-    TOOLCHAIN=system PYTHON=$(command -v python3 || echo python3)
+    TOOLCHAIN=system
   else
     die "this machine lacks:
 $(missing_tools | sed 's/^/  /')
@@ -190,20 +188,3 @@ Or install those tools and the libraries in cmake/libraries.txt yourself."
 # need PACKAGE...: installs the packages, if they come from apt. Otherwise CMake names the libraries
 # that are missing, and a test that lacks a program says so.
 need() { [[ $TOOLCHAIN != apt ]] || install_packages "$@"; }
-
-# The generated programs need a newer Go than Debian has. Go 1.21 and later fetch that release by
-# themselves. Debian 12 has 1.19, so there it comes from conda-forge.
-need_go() {
-  PATH=$PATH:$ROOT/build/go/bin
-  ! has_version 1.21 go_version || return 0
-  if [[ $TOOLCHAIN == apt ]] && ! is_debian_12; then
-    need golang-go
-  elif [[ -n $(conda_program) ]]; then
-    "$(conda_program)" create --yes --quiet --prefix "$ROOT/build/go" --override-channels \
-      --channel conda-forge 'go-nocgo>=1.25' >&2
-    PATH=$ROOT/build/go/bin:$PATH
-  else
-    die "these tests need Go 1.21 or newer in PATH, or micromamba to install it with"
-  fi
-}
-go_version() { go version; }

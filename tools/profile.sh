@@ -26,7 +26,7 @@ cmd_profile() {
       "$folder/found/page-cache-seed-1/history.jsonl" >&2
     "$program" check "$folder/history.$name" >&2 || true  # it is invalid
   done
-  llvm-profdata-19 merge -sparse -o "$folder/faultline.profdata" "$folder"/*.profraw
+  llvm-profdata-22 merge -sparse -o "$folder/faultline.profdata" "$folder"/*.profraw
   (cd "$folder" && cmake -E tar cJf "$ROOT/tools/profile.tar.xz" faultline.profdata)
   say "tools/profile.tar.xz is written"
 }

@@ -173,7 +173,7 @@ def unbreakable_lines(path, text):
         docstrings = {node.value for node in nodes if isinstance(node, ast.Expr)}
         lines = text.encode().splitlines()
         for node in nodes:
-            if isinstance(node, ast.Constant) and node not in docstrings:
+            if isinstance(node, ast.Constant | ast.JoinedStr) and node not in docstrings:
                 opens_block = re.match(
                     rb"\w*('{3}|\"{3})", lines[node.lineno - 1][node.col_offset :]
                 )

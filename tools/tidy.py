@@ -8,7 +8,7 @@ import sys
 
 import source_check
 
-TIDY = "clang-tidy-19"
+TIDY = "clang-tidy-22"
 
 
 def check(unit):

@@ -21,7 +21,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      # ./dev installs Go with it, because that of Debian 12 is too old.
+      # ./dev installs with it what Debian 12 has only in old releases: tools/languages.sh.
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -17,6 +17,9 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - name: Install actionlint for the tests, because Debian 12 lacks it
         run: |
           export CGO_ENABLED=0 GOBIN="$PWD/build/actionlint-$ACTIONLINT_VERSION/bin"
@@ -37,6 +40,9 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: .github/in-debian ./dev package
       - uses: actions/upload-artifact@v4
         with:

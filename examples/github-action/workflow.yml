@@ -10,7 +10,10 @@ jobs:
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v4
-      - run: sudo apt-get update && sudo apt-get install --yes python3-confluent-kafka
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
+      - run: pip install confluent-kafka
       - id: unpack
         run: tar -xf tools/faultline-*-linux-"$(uname -m)".tar.gz -C tools --strip-components=1
       - uses: ./.github/actions/faultline
@@ -18,4 +21,4 @@ jobs:
           program: tools/bin/faultline
           arguments: >-
             app --reads orders --writes invoices --faults kill
-            -- /usr/bin/python3 app.py
+            -- python3 app.py

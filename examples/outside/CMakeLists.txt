@@ -1,6 +1,6 @@
 # A project of its own, which finds Faultline where `cmake --install` has put it:
 # docs/testing/properties.md.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(outside LANGUAGES CXX)
 
 find_package(Faultline 0.1 REQUIRED)

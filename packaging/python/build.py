@@ -29,7 +29,7 @@ Summary: Find out in pytest whether a message-driven application loses or duplic
 License: Apache-2.0, and the licences of the libraries in the program
 Classifier: Framework :: Pytest
 Classifier: Operating System :: POSIX :: Linux
-Requires-Python: >=3.9
+Requires-Python: >=3.15
 Requires-Dist: pytest>=7
 Description-Content-Type: text/markdown
 """

@@ -80,7 +80,7 @@ def handle_batch(records):
     for record in records:
         try:
             handle(record)
-        except (ValueError, TypeError, KeyError, KafkaException):
+        except ValueError, TypeError, KeyError, KafkaException:
             if MISTAKE == "poison-record":
                 raise
             if MISTAKE in ("drops-batch", "drops-after-refusal"):

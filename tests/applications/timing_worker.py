@@ -123,18 +123,18 @@ def skips_old_offsets():
 
 
 def ignores_epochs():
-    """Debian's kafka-python is from before KIP-320."""
+    """It speaks the protocol of Kafka 2.0, which is from before KIP-320."""
     import kafka
 
     settings = {"auto_offset_reset": "none", "enable_auto_commit": False, "group_id": "g"}
-    consumer = kafka.KafkaConsumer("in", **settings)
+    consumer = kafka.KafkaConsumer("in", api_version=(2, 0), **settings)
     while True:
         try:
             for records in (found := consumer.poll(500)).values():
                 print(*(record.value.decode() for record in records), sep="\n", flush=True)
             if found:
                 consumer.commit()
-        except kafka.consumer.fetcher.NoOffsetForPartitionError:
+        except kafka.errors.NoOffsetForPartitionError:
             for partition in consumer.assignment():
                 consumer.seek(partition, consumer.committed(partition) or 0)
         except kafka.errors.OffsetOutOfRangeError:

@@ -23,7 +23,7 @@ def refused_calls(*options):
     """Returns the calls about which the compiler complains. Call number N is on line N + 3."""
     source = '#include "runtime/disk.h"\nvoid f(faultline::Disk& disk, faultline::File& file) {\n'
     source += "".join(f"(void){call};\n" for call in CALLS) + "}\n"
-    command = [build_description()["compiler"], "-std=c++20", "-fsyntax-only", f"-I{ROOT}/lib"]
+    command = [build_description()["compiler"], "-std=c++23", "-fsyntax-only", f"-I{ROOT}/lib"]
     command += [*options, "-x", "c++", "-"]
     said = subprocess.run(command, input=source, capture_output=True, text=True).stderr
     return [call for line, call in enumerate(CALLS, 3) if f"<stdin>:{line}:" in said]

@@ -46,7 +46,7 @@ EXPECTED = {
 def test_one_run_tells_which_mutants_would_change_it(folder):
     numbers = {one: n for n, one in enumerate(operators.mutants_of("a.cc", SOURCE), 1)}
     (folder / "a.cc").write_text(operators.with_mutants(SOURCE, numbers))
-    options = "-std=c++20", "-include", ROOT / "tests/mutation/sites.h"
+    options = "-std=c++23", "-include", ROOT / "tests/mutation/sites.h"
     subprocess.run([build_description()["compiler"], *options, "a.cc"], check=True)
     (folder / "marks").touch()
     assert subprocess.call("./a.out", env={"FAULTLINE_MUTANT_MARKS": "marks"}) == 13

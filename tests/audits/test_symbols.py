@@ -192,7 +192,7 @@ def test_no_library_uses_the_machine_directly():
 
 def findings_in(text):
     pathlib.Path("snippet.cc").write_text(text + "\n")
-    command = [build_description()["compiler"], "-std=c++20", "-O1", "-c", "snippet.cc"]
+    command = [build_description()["compiler"], "-std=c++23", "-O1", "-c", "snippet.cc"]
     subprocess.run(command, check=True)
     return audit("snippet.o")
 

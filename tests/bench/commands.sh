@@ -46,16 +46,15 @@ TEXT
 cmd_bench() {
   [[ ${1:---help} != --help ]] || { bench_usage; return; }
   if [[ $1 == hunt ]]; then
-    need python3
     build_program
     exec "$PYTHON" -B "$ROOT/tests/bench/hunts.py" --build "$ROOT/build/$PRESET" bug "${@:2}"
   fi
   if [[ ${1:-} == app || ${1:-} == programs ]]; then
     local -A scripts=([app]=bench.py [programs]=servers_bench.py)
-    need kcat python3 python3-confluent-kafka
+    need kcat
     [[ $1 == app ]] || need "${SERVER_PACKAGES[@]}"
     [[ ! ${2:-} =~ ^(generated|cost)$ ]] ||
-      need postgresql python3-{psycopg2,redis,venv} rabbitmq-server redis-server nats-server
+      need postgresql rabbitmq-server redis-server nats-server
     with_app
     build_program
     exec "$PYTHON" -B "$ROOT/tests/applications/${scripts[$1]}" \
@@ -63,28 +62,26 @@ cmd_bench() {
   fi
   if [[ ${1:-} == zookeeper || ${1:-} == fidelity ]]; then
     local -A modules=([zookeeper]=zookeeper.bench [fidelity]=bench.fidelity)
-    need python3 python3-venv
     build_program
-    [[ $1 != fidelity || " $* " == *" --recorded "* ]] || "$ROOT/tests/clients/install_newest.sh"
     PYTHONPATH=$ROOT/tests exec "$PYTHON" -B -m "${modules[$1]}" \
       --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
   fi
   if [[ $1 == image ]]; then
-    need "${IMAGE_TEST_PACKAGES[@]}" default-jdk-headless maven
+    need "${IMAGE_TEST_PACKAGES[@]}"
+    need_java
     with_app
     build_program
     PYTHONPATH=$ROOT/tests exec "$PYTHON" -B -m containers.bench \
       --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
   fi
   if [[ ${1:-} == shrink || ${1:-} == releases ]]; then
-    need python3
-    [[ $1 == shrink ]] || need default-jdk-headless maven
+    [[ $1 == shrink ]] || need_java
     build_program
     exec "$PYTHON" -B "$ROOT/tests/bench/$1" \
       --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
   fi
   if [[ ${1:-} == costs || ${1:-} == partitions || ${1:-} == shares ]]; then
-    need kcat python3 python3-confluent-kafka openssl valgrind
+    need kcat openssl valgrind
     build_program
     exec "$PYTHON" -B "$ROOT/tests/bench/versus" \
       --program "$ROOT/build/$PRESET/cli/faultline" "$@"
@@ -92,7 +89,7 @@ cmd_bench() {
   local bench=$ROOT/build/$PRESET/tests/bench/faultline_bench
   build_program faultline_bench
   [[ ${1:-} == cluster || ${1:-} == versus || ${1:-} == coordinators ]] || exec "$bench" "$@"
-  need kcat python3 python3-confluent-kafka
+  need kcat
   exec "$PYTHON" -B "$ROOT/tests/bench/versus" \
     --program "$ROOT/build/$PRESET/cli/faultline" --bench "$bench" "$@"
 }

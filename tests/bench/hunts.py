@@ -273,7 +273,7 @@ def main():
         parser.error(f"no {options.kind} matches '{options.only}'")
     try:
         bench.run()
-    except (KeyboardInterrupt, subprocess.TimeoutExpired):
+    except KeyboardInterrupt, subprocess.TimeoutExpired:
         print("stopped; the same command goes on", file=sys.stderr)
     bench.print()
 

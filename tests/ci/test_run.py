@@ -4,6 +4,7 @@ Each of them is recorded with 13 minutes, and so is a shard."""
 import re
 import shutil
 import subprocess
+import sys
 
 import pytest
 
@@ -18,7 +19,7 @@ echo "$*" >>build/commands
 [[ ! -e "build/fail $*" ]] || exit 1
 [[ $* == "test --tier ci"* && ! -e build/forget ]] || exit 0
 export FAULTLINE_TIER=ci
-/usr/bin/python3 -B -m pytest tests --collect-only -qq \\
+build/python/bin/python3 -B -m pytest tests --collect-only -qq \\
   --write-ctests=build/CTestTestfile.cmake
 exec ctest --test-dir build --no-tests=error --output-on-failure
 """
@@ -58,6 +59,7 @@ class Repository:
             (root / name).write_text(text)
         (root / "dev").chmod(0o755)
         (root / "build").mkdir()
+        (root / "build/python").symlink_to(sys.prefix)
         self.times = root / ".ci/times.tsv"
         journal.write(self.times, {f"test_a.py::test_it[{name}]": 780 for name in "abc"})
         subprocess.run("git init -q && git add .", shell=True, cwd=root, check=True)

@@ -61,13 +61,13 @@ def test_the_two_commands_of_the_readme_install_no_server_and_no_browser(on_syst
 def test_another_system_gets_a_list_with_minimum_versions_and_a_way_on(on_system):
     tools = versions(**{"cmake": "3.22.1", "ninja": "1.11.1", "c++": "11.4.0"})
     said = on_system("fedora-41", "choose_toolchain", status=2, **tools)
-    for words in ("CMake 3.25 or newer", "g++ 12 or newer", "pkg-config", "micromamba"):
+    for words in ("CMake 4.4 or newer", "g++ 16 or newer", "pkg-config", "micromamba"):
         assert words in said
     assert "Ninja" not in said
 
 
 def test_the_tools_of_another_system_are_used_if_they_are_new_enough(on_system):
-    tools = {"cmake": "4.0.1", "ninja": "1.12.0", "clang++": "20.1.2", "pkg-config": "2.3.0"}
+    tools = {"cmake": "4.4.1", "ninja": "1.12.0", "clang++": "22.1.2", "pkg-config": "2.3.0"}
     command = "choose_toolchain; need kcat; echo $TOOLCHAIN"
     assert on_system("arch-", command, **versions(**tools)) == "system\n"
 
@@ -87,3 +87,13 @@ def test_a_mac_gets_the_help_and_an_alternative(folder):
     options = {"program": [BASH, ROOT / "dev"], "env": {"PATH": folder}}
     assert "usage: ./dev" in faultline("--help", **options).stdout
     assert "docker run" in faultline("demo", status=2, **options).stderr
+
+
+def test_a_tool_that_is_too_old_comes_from_conda_forge(on_system):
+    command = 'locked() { :; }; need_node; echo "first: ${PATH%%:*}"'
+    assert "Node.js 26 or newer" in on_system("debian-12", command, 2, **versions(node="20.1.0"))
+
+    tools = {"micromamba": 'echo "$@"', "rm": "", "touch": ""}
+    said = on_system("debian-12", command, **tools)
+    assert "conda-forge nodejs>=26" in said and "clone/build/tools/Node.js-26/bin\n" in said
+    assert "conda-forge" not in on_system("debian-12", command, **versions(node="26.0.1"))

@@ -39,7 +39,7 @@ def kill_worker_of(process, but=None):
         for child in children.read_text().split():
             try:
                 ticks = pathlib.Path(f"/proc/{child}/stat").read_text().rsplit(")", 1)[1].split()
-            except (FileNotFoundError, ProcessLookupError):
+            except FileNotFoundError, ProcessLookupError:
                 continue  # the one that was killed before has been buried meanwhile
             if int(ticks[11]) >= 10 and int(child) != but:
                 os.kill(int(child), signal.SIGKILL)

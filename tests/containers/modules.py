@@ -4,6 +4,7 @@ of a program in programs/, which starts $IMAGE, passes a record, and prints it."
 import os
 import pathlib
 import shutil
+import sys
 
 from bench.versus.java import KAFKA_VERSION, fetch_jars
 from containers.engine import conda_programs, made_once
@@ -13,10 +14,10 @@ PROGRAMS = pathlib.Path(__file__).resolve().parent / "programs"
 
 
 def python():
-    packages = ("testcontainers==4.15.0", "packaging")
+    packages = ("testcontainers==4.15.0", "packaging", "confluent-kafka")
 
     def make(folder):
-        run("/usr/bin/python3", "-m", "venv", "--system-site-packages", folder)
+        run(sys.executable, "-m", "venv", folder)
         run(folder / "bin/pip", "install", *packages)
 
     return made_once("python", packages, make) / "bin/python", PROGRAMS / "record.py"

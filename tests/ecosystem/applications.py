@@ -3,6 +3,7 @@
 import pathlib
 import shutil
 import subprocess
+import sys
 
 from applications import runtimes
 from applications.mistakes import MISTAKES, app, check_mistake, found_no_failure
@@ -76,10 +77,10 @@ def stack_traces(program, folder):
 
 
 def outages(program, folder):
-    """Debian's Python has confluent-kafka."""
+    """The Python of the tests has confluent-kafka."""
     mistakes = [mistake for mistake in MISTAKES if mistake.kind == "outage"]
     for mistake in mistakes:
-        wrong = check_mistake(program, folder, "/usr/bin/python3", mistake)
+        wrong = check_mistake(program, folder, sys.executable, mistake)
         expect(not wrong, wrong)
     return f"{len(mistakes)} mistakes are named"
 

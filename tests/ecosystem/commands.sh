@@ -14,7 +14,7 @@ cmd_ecosystem() {
     shift
   done
 
-  need "${TEST_PACKAGES[@]}" python3-venv zookeeper-bin
+  need "${TEST_PACKAGES[@]}" zookeeper-bin
   local wanted=" ${names[*]:-slurm servers- service- docs- supervisor-} "
   [[ $wanted != *" slurm "* ]] || need munge slurm-client slurmctld slurmd
   [[ ! $wanted =~ \ (servers|service|docs|queue)- ]] || need "${SERVER_PACKAGES[@]}" git iproute2

@@ -145,7 +145,7 @@ def follow_section(text, terminal, second_terminal, service):
 
 def follow_tutorial(program, folder):
     environment = os.environ | {
-        "PATH": f"{program.parent}:/usr/bin:{os.environ['PATH']}",
+        "PATH": f"{program.parent}:{os.environ['PATH']}",
         "VENV": str(folder / "venv"),
     }
     environment.pop("PYTHONPATH", None)

@@ -1,9 +1,7 @@
 """Tests the example of a whole system with default options: each mistake, and the correct one."""
 
-import os
 import shutil
 from pathlib import Path
-from unittest import mock
 
 from applications.mistakes import app
 
@@ -23,10 +21,9 @@ BROKEN_CHECKS = {
 def tickets(program, folder):
     shutil.copytree(EXAMPLE, folder, dirs_exist_ok=True)
     prepare("go", "build", "-C", folder / "seats", "-buildvcs=false")
-    with mock.patch.dict(os.environ, PATH=f"/usr/bin:{os.environ['PATH']}"):
-        for mistake, check in BROKEN_CHECKS.items():
-            result = app(program, folder, "--env", f"MISTAKE={mistake}")
-            expect(result.get("failure", {}).get("check") == check, result["text"])
-        correct = app(program, folder)
+    for mistake, check in BROKEN_CHECKS.items():
+        result = app(program, folder, "--env", f"MISTAKE={mistake}")
+        expect(result.get("failure", {}).get("check") == check, result["text"])
+    correct = app(program, folder)
     expect(correct["status"] == 0 and correct["deterministic"], correct["text"])
     return f"all found; the correct one held in {correct['wall_seconds']:.0f} s"

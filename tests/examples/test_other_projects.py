@@ -10,7 +10,7 @@ from support.program import BUILD, ROOT, build_description, faultline
 pytestmark = pytest.mark.ci
 
 FETCHING = f"""
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(mine LANGUAGES CXX)
 include(FetchContent)
 FetchContent_Declare(faultline SOURCE_DIR "{ROOT}")

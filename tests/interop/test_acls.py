@@ -143,7 +143,7 @@ class Acls(unittest.TestCase):
             for address in cluster.address.split(","):
                 admin = KafkaAdminClient(bootstrap_servers=address)
                 admin._controller_id = next(
-                    node.nodeId
+                    node.node_id
                     for node in admin._client.cluster.brokers()
                     if address.endswith(f":{node.port}")
                 )

@@ -57,7 +57,7 @@ class Cluster(unittest.TestCase):
         try:
             with open(f"/proc/{node['pid']}/cmdline") as file:
                 return self.folder in file.read()
-        except (FileNotFoundError, ProcessLookupError):
+        except FileNotFoundError, ProcessLookupError:
             return False
 
     def node(self, number=1):

@@ -3,7 +3,7 @@
 
 # The mutants are built in a copy of the tree, by that copy's own `dev`: tests/mutation/README.md.
 cmd_mutants() {
-  need python3 git
+  need git
   local overlay=("$PYTHON" -B "$ROOT/tests/mutation/overlay.py")
   local copy=$ROOT/build/written-mutants tests=()
   [[ ${1:-} != edit && ${1:-} != refresh ]] || exec "${overlay[@]}" "$1"

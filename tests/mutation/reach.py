@@ -52,7 +52,7 @@ def hunt(system, seconds, folder):
 
 def cov(verb, profile, *words):
     command = [
-        "llvm-cov-19",
+        "llvm-cov-22",
         verb,
         PROGRAM,
         f"--instr-profile={profile}",
@@ -94,7 +94,7 @@ def main():
         for tally in hunt(system, options.budget * share, folder)
     ]
     subprocess.check_call(
-        ["llvm-profdata-19", "merge", "-sparse", "-o", profile, *folder.glob("*.profraw")]
+        ["llvm-profdata-22", "merge", "-sparse", "-o", profile, *folder.glob("*.profraw")]
     )
     cov(
         "show",

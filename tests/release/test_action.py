@@ -8,6 +8,7 @@ import json
 import pathlib
 import re
 import shutil
+import sys
 import tempfile
 import unittest
 
@@ -72,7 +73,7 @@ class Action(unittest.TestCase):
         outputs.write_text("")
 
         variables = {
-            "PATH": f"{self.runner}:/usr/bin:/bin",
+            "PATH": f"{self.runner}:{pathlib.Path(sys.executable).parent}:/usr/bin:/bin",
             "PYTHONPATH": self.runner,
             "GITHUB_ACTIONS": "true",
             "GITHUB_ACTION_PATH": self.action,

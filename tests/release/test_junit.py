@@ -17,7 +17,7 @@ import zipfile
 from xml.etree import ElementTree
 
 import pytest
-from debian_root import copy_of, root_with, run, wait_for
+from debian_root import copy_of, minimal_root, run, wait_for
 
 from support.program import DIST, ROOT
 
@@ -201,7 +201,11 @@ class Example(unittest.TestCase):
         self.assertEqual(outcomes(self.project)["survivesTheSavedFailure"], "passed")
 
     def test_a_clean_root_gets_from_the_jar_to_a_failing_test_with_its_report(self):
-        with copy_of(root_with("default-jdk-headless", "maven")) as root:
+        with copy_of(minimal_root()) as root:
+            said = run("mvn", "--version")
+            for name, label in {"maven": "Maven home", "java": "runtime"}.items():
+                home = re.search(f"{label}: (.*)", said)[1]
+                shutil.copytree(home, root.path / "opt" / name, ignore_dangling_symlinks=True)
             project = copy_example(root.path / "root/project")
             shutil.copy(built_jar(), project)
             without_jar = shutil.ignore_patterns("faultline")
@@ -213,7 +217,7 @@ class Example(unittest.TestCase):
                 container.shell("mount -t proc proc /proc")
 
                 started = time.monotonic()
-                offline = "cd /root/project; mvn -B -q --offline"
+                offline = "cd /root/project; JAVA_HOME=/opt/java /opt/maven/bin/mvn -B -q --offline"
                 container.shell(f"{offline} {INSTALL} -Dfile={built_jar().name}")
                 output = container.shell(f"{offline} test -Dtest=*#losesNoOrder", status=1)
                 print(f"from the jar to the page: {time.monotonic() - started:.0f} s", flush=True)

@@ -17,7 +17,7 @@ import unittest
 import zipfile
 
 import pytest
-from debian_root import copy_of, root_with, run, wait_for
+from debian_root import copy_of, minimal_root, run, wait_for
 
 from support.program import DIST, ROOT
 
@@ -250,7 +250,8 @@ class Wheel(unittest.TestCase):
         self.assertRegex(output, "has no program.*docs/installing.md")
 
     def test_a_clean_root_gets_from_the_wheel_to_a_failing_test_with_its_report(self):
-        with copy_of(root_with("python3-venv")) as root:
+        with copy_of(minimal_root()) as root:
+            shutil.copytree(sys.base_prefix, root.path / "opt/python", symlinks=True)
             shutil.copytree(self.wheels, root.path / "opt/wheels")
             shutil.copytree(EXAMPLE, root.path / "home/user/project")
             with root.started("sleep", "900") as container:
@@ -261,7 +262,7 @@ class Wheel(unittest.TestCase):
 
                 started = time.monotonic()
                 output = container.shell(
-                    "su - user -c 'cd project && python3 -m venv .venv && "
+                    "su - user -c 'cd project && /opt/python/bin/python3 -m venv .venv && "
                     ".venv/bin/pip install --no-index /opt/wheels/* && "
                     ".venv/bin/pytest test_app.py'",
                     status=1,

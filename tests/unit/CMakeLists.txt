@@ -6,6 +6,9 @@ set(FAULTLINE_LARGE_TESTS
   checkers=checkers
   lib=lib,sim)
 
+# RapidCheck's templates use std::aligned_storage, which C++23 deprecates.
+add_compile_options(-Wno-deprecated-declarations)
+
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cc)
 list(TRANSFORM sources REPLACE "/[^/]*$" "" OUTPUT_VARIABLE folders)
 list(REMOVE_DUPLICATES folders)

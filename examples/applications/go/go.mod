@@ -1,5 +1,5 @@
 module billing
 
-go 1.25.0
+go 1.27
 
-require github.com/twmb/franz-go v1.22.3
+require github.com/twmb/franz-go v1.22.6

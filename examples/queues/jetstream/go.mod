@@ -1,5 +1,5 @@
 module billing
 
-go 1.25.0
+go 1.27
 
-require github.com/nats-io/nats.go v1.47.0
+require github.com/nats-io/nats.go v1.56.0

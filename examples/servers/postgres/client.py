@@ -1,4 +1,4 @@
-"""Keeps the words in a table of PostgreSQL. It needs Debian's python3-psycopg2."""
+"""Keeps the words in a table of PostgreSQL. It needs psycopg2."""
 
 import signal
 

@@ -1,5 +1,5 @@
-"""Keeps the words in a quorum queue of RabbitMQ, with publisher confirms. It needs Debian's
-python3-pika."""
+"""Keeps the words in a quorum queue of RabbitMQ, with publisher confirms. It needs
+pika."""
 
 import pika
 

@@ -1,4 +1,4 @@
-"""Keeps the words in a set of Redis. It needs Debian's python3-redis."""
+"""Keeps the words in a set of Redis. It needs redis-py."""
 
 import redis
 

@@ -10,7 +10,7 @@ def post(host, path, body, timeout=5):
     try:
         connection.request("POST", path, json.dumps(body))
         return connection.getresponse().status
-    except (OSError, http.client.HTTPException):
+    except OSError, http.client.HTTPException:
         return 504
     finally:
         connection.close()

@@ -1,8 +1,8 @@
 module generated
 
-go 1.25.0
+go 1.27
 
 require (
-	github.com/lib/pq v1.10.9
-	github.com/twmb/franz-go v1.22.3
+	github.com/lib/pq v1.12.3
+	github.com/twmb/franz-go v1.22.6
 )

@@ -3,6 +3,7 @@
 import json
 import pathlib
 import shutil
+import sys
 import tomllib
 
 import pytest
@@ -10,7 +11,7 @@ import pytest
 from applications import runtimes
 from applications.case import IN_AND_OUT, UNHURRIED
 from applications.mistakes import app, found_no_failure
-from support.program import ANY_STATUS, FAULTLINE, ROOT, faultline
+from support.program import ANY_STATUS, FAULTLINE, faultline
 
 pytestmark = [pytest.mark.ci, pytest.mark.needs("supervisor")]
 HERE = pathlib.Path(__file__).resolve().parent
@@ -20,9 +21,8 @@ SMALL = *UNHURRIED, "--jobs", 1, "--records", 24, "--settle", "10s"
 
 @pytest.fixture
 def worker(tmp_path):
-    faultline(program=[ROOT / "tests/clients/install_newest.sh"])
     shutil.copy(HERE / "worker.py", tmp_path)
-    return str(ROOT / "build/newest-clients/bin/python"), "worker.py"
+    return sys.executable, "worker.py"
 
 
 @pytest.mark.parametrize("kills", [pytest.param(4, marks=pytest.mark.nightly), 5])

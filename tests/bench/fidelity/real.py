@@ -12,13 +12,14 @@ import random
 import shutil
 import signal
 import subprocess
+import sys
 import time
 import uuid
 from pathlib import Path
 
 from bench.fidelity.experiments import seconds
 from bench.versus.clusters import TIMEOUT_SECONDS, Failed, Kafka, run, wait_for
-from bench.versus.java import BUILD, fetch_jars
+from bench.versus.java import fetch_jars
 from ecosystem.jvm import OPTIONS, TOOLS
 
 JVM = (
@@ -26,10 +27,7 @@ JVM = (
     "-Dorg.slf4j.simpleLogger.showDateTime=true",
     "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS",
 )
-LIBRDKAFKA_MEMBER = (
-    BUILD / "newest-clients/bin/python",
-    Path(__file__).with_name("librdkafka_member.py"),
-)
+LIBRDKAFKA_MEMBER = sys.executable, Path(__file__).with_name("librdkafka_member.py")
 FIRST_CONTROLLER = 1000  # as in the simulator
 # sampled, so that the first fault meets the heartbeats of brokers and members in any phase
 WARM_UP_SECONDS = (2, 5)

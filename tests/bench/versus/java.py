@@ -41,10 +41,7 @@ def fetch_jars(artifacts=KAFKA):
     """The artifacts, each GROUP:NAME:VERSION[:CLASSIFIER], with all that they depend on."""
     missing = [tool for tool in ("java", "javac", "mvn") if not shutil.which(tool)]
     if missing:
-        raise NoJava(
-            f"{', '.join(missing)} not found (on Debian: apt-get install default-jdk-headless "
-            "maven)"
-        )
+        raise NoJava(f"{', '.join(missing)} not found (it needs Java 25 and Maven 3.10)")
     pom = POM.format("\n".join(map(dependency, artifacts)))
     folder = BUILD / "jars" / hashlib.sha256(pom.encode()).hexdigest()[:8]
     if not (folder / "complete").exists():

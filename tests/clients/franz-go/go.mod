@@ -1,5 +1,5 @@
 module client
 
-go 1.25.0
+go 1.27
 
-require github.com/twmb/franz-go v1.22.4
+require github.com/twmb/franz-go v1.22.6

@@ -30,7 +30,9 @@ README = Page(
 )
 
 PAGES = {
-    "quick-start": Page("docs/applications/quick-start.md", skipped={"sudo apt": INSTALLED}),
+    "quick-start": Page(
+        "docs/applications/quick-start.md", skipped={"sudo apt": INSTALLED, "/tmp/venv": INSTALLED}
+    ),
     "systems": Page(
         "docs/applications/systems-tutorial.md",
         typed_as={"go build": 'cd "$CLONE"/examples/systems/tickets && {}'},
@@ -39,12 +41,12 @@ PAGES = {
     "applications": Page("docs/applications/tutorial.md", downloads=True),
     "services": Page(
         "docs/applications/services.md",
-        skipped={"sudo apt install": INSTALLED},
+        skipped={"sudo apt install": INSTALLED, "/tmp/venv": INSTALLED},
         typed_as={
             "mvn -q package": in_service("spring-postgres"),
             "shop.py": in_service("outbox"),
             "charge.py": in_service("payments"),
-            "-m venv": in_service("avro"),
+            "/tmp/avro": in_service("avro"),
             "ledger.py": in_service("chain"),
         },
         downloads=True,

@@ -119,7 +119,9 @@ std::span<const ShareLog::Hold> ShareLog::holds_of(const Receipt& receipt) const
 const std::string& ShareLog::group_for(const Receipt& receipt) const {
   ENSURE(reads(receipt.queue));
   const std::span<const Hold> holds = holds_of(receipt);
-  return holds.empty() ? group_of.at(topic_in(receipt.queue)) : holds.back().group;
+  if (holds.empty()) return group_of.at(topic_in(receipt.queue));
+  const Hold& last = holds.back();  // Without this name, clang 22 takes the group for a local one.
+  return last.group;
 }
 
 ShareSettings ShareLog::settings_for(const Receipt& receipt) const {
