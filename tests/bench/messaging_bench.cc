@@ -28,7 +28,12 @@ class MessagingWriter {
         case bank: use_bank(); break;
       }
     }
-    history_.operations.back().is_final = true;
+
+    // A final read is checked only if it begins after all other operations have ended.
+    messaging::Operation& last = history_.operations.back();
+    last.is_final = true;
+    last.begin += 2 * clients;
+    last.end += 2 * clients;
     return std::move(history_);
   }
 

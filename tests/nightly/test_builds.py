@@ -78,5 +78,6 @@ def test_each_file_compiles_on_its_own():
     dev("lint", "--only", "includes")
 
 
-def test_the_benchmarks_compile():
+def test_the_benchmarks_compile_and_the_checkers_accept_their_histories():
     dev("build", "nightly", "faultline_bench")
+    faultline("checkers", program=[ROOT / "build/nightly/tests/bench/faultline_bench"], timeout=900)
