@@ -14,7 +14,7 @@ PROGRAMS = pathlib.Path(__file__).resolve().parent / "programs"
 
 
 def python():
-    packages = ("testcontainers==4.15.0", "packaging", "confluent-kafka")
+    packages = ("testcontainers==4.16.0", "packaging", "confluent-kafka")
 
     def make(folder):
         run(sys.executable, "-m", "venv", folder)
@@ -34,7 +34,7 @@ def node():
 def java():
     jars = fetch_jars(
         (
-            "org.testcontainers:testcontainers-kafka:2.0.2",
+            "org.testcontainers:testcontainers-kafka:2.0.5",
             f"org.apache.kafka:kafka-clients:{KAFKA_VERSION}",
         )
     )
@@ -43,8 +43,8 @@ def java():
 
 def go():
     packages = (
-        "github.com/testcontainers/testcontainers-go/modules/kafka@v0.40.0",
-        "github.com/segmentio/kafka-go@v0.4.49",
+        "github.com/testcontainers/testcontainers-go/modules/kafka@v0.45.0",
+        "github.com/segmentio/kafka-go@v0.4.51",
     )
     source = PROGRAMS / "record.go"
 
