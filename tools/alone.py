@@ -28,7 +28,7 @@ def alone(unit):
     command = [
         word
         for word in unit.command
-        if not word.startswith(("-Wno-", "-fsanitize", "-fno-sanitize"))
+        if not word.startswith(("-Wno-shadow", "-fsanitize", "-fno-sanitize"))
     ]
     return [
         dataclasses.replace(unit, file=source, sources=[source], command=command)
