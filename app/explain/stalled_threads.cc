@@ -22,6 +22,8 @@ struct PlacedThread {
   std::optional<reports::StackFrame> called;
   std::size_t dump = 0;
   bool is_promise = false;
+  bool is_truncated = false;
+  std::string label{};
 
   bool is_in(const reports::StackFrame& function) const {
     return std::ranges::any_of(place, [&](const reports::StackFrame& frame) {
@@ -57,10 +59,16 @@ std::string lines_of_place(const ThreadFrames& frames) {
 std::vector<PlacedThread> placed_threads(std::span<const ThreadDump> dumps) {
   std::vector<PlacedThread> threads;
   for (std::size_t index = 0; index < dumps.size(); ++index) {
-    for (const ThreadFrames& frames : dumps[index].threads) {
-      PlacedThread thread{{}, {}, index, dumps[index].has_promises};
-      for (const reports::StackFrame& frame : frames) {
-        if (!is_of_runtime(frame, dumps[index])) thread.place.push_back(frame);
+    const ThreadDump& dump = dumps[index];
+    for (std::size_t number = 0; number < dump.threads.size(); ++number) {
+      PlacedThread thread{{},
+                          {},
+                          index,
+                          dump.has_promises,
+                          dump.truncated.contains(number),
+                          dump.labels.at(number)};
+      for (const reports::StackFrame& frame : dump.threads[number]) {
+        if (!is_of_runtime(frame, dump)) thread.place.push_back(frame);
         if (thread.place.empty()) thread.called = frame;
       }
       if (!thread.place.empty()) threads.push_back(std::move(thread));
@@ -141,6 +149,37 @@ std::vector<std::size_t> counts_in(const reports::StackFrame& function,
   return counts;
 }
 
+/// Returns the most threads that may be in that function in one of the dumps. A truncated stack
+/// does not show its entry, so it counts unless the baseline has that thread in another one.
+std::size_t most_in(const reports::StackFrame& entry, std::span<const ThreadDump> dumps,
+                    std::span<const PlacedThread> threads, std::span<const PlacedThread> baseline) {
+  std::vector<std::size_t> counts(dumps.size());
+  for (const PlacedThread& thread : threads)
+    counts[thread.dump] += !thread.is_truncated && thread.is_in(entry) ? 1U : 0;
+  for (std::size_t index = 0; index < dumps.size(); ++index) {
+    for (const std::size_t number : dumps[index].truncated) {
+      const auto is_it_elsewhere = [&](const PlacedThread& one) {
+        return one.label == dumps[index].labels.at(number) && !one.is_truncated &&
+               !one.is_in(entry);
+      };
+      counts[index] += std::ranges::none_of(baseline, is_it_elsewhere) ? 1U : 0;
+    }
+  }
+  return std::ranges::max(counts);
+}
+
+/// A truncated stack is compared as far as it goes.
+bool may_be_at_one_place(const PlacedThread& one, const PlacedThread& other) {
+  const auto is_same = [](const reports::StackFrame& left, const reports::StackFrame& right) {
+    return left.line == right.line && left.file == right.file;
+  };
+  const auto [mine, theirs] = std::ranges::mismatch(one.place, other.place, is_same);
+  const bool is_at_my_end = mine == one.place.end();
+  const bool is_at_their_end = theirs == other.place.end();
+  return (is_at_my_end && (is_at_their_end || one.is_truncated)) ||
+         (is_at_their_end && other.is_truncated);
+}
+
 std::string heading_of_thread(const StalledThread& thread) {
   const std::string subject =
       fmt::format("A {}{}{}", thread.is_promise ? "promise" : "thread",
@@ -172,7 +211,10 @@ std::vector<StalledThread> compare_threads(std::span<const ThreadDump> stalled,
   const std::vector<PlacedThread> now = placed_threads(stalled);
   const std::vector<PlacedThread> before = placed_threads(usual);
   std::set<std::string> usual_places;
-  for (const PlacedThread& thread : before) usual_places.insert(lines_of_place(thread.place));
+  for (const PlacedThread& thread : now) {
+    const auto is_there = [&](const PlacedThread& one) { return may_be_at_one_place(thread, one); };
+    if (std::ranges::any_of(before, is_there)) usual_places.insert(lines_of_place(thread.place));
+  }
   std::map<std::string, std::set<std::size_t>> dumps_with;
   for (const PlacedThread& one : now) dumps_with[lines_of_place(one.place)].insert(one.dump);
   std::vector<PlacedThread> unusual = now;
@@ -212,11 +254,12 @@ std::vector<StalledThread> compare_threads(std::span<const ThreadDump> stalled,
 
   std::set<std::pair<std::string, std::string>> entries;
   for (const PlacedThread& whole : before) {
+    if (whole.is_truncated) continue;
     const PlacedThread thread = up_to_entry(whole);
     const reports::StackFrame& entry = thread.place.back();
     if (!entries.emplace(entry.file, entry.function).second) continue;
     const std::size_t expected = std::ranges::min(counts_in(entry, before, usual.size()));
-    const std::size_t left = std::ranges::max(counts_in(entry, now, stalled.size()));
+    const std::size_t left = most_in(entry, stalled, now, before);
     // A library may have a thread for each connection, so only the end of its last one counts.
     const bool is_counted = thread.is_own() && !thread.is_promise;
     if (left < expected && (is_counted || left == 0)) add(ThreadState::has_ended, thread);

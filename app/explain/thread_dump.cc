@@ -73,6 +73,9 @@ bool is_installed(const std::string& file) {
 
 ThreadDump read_thread_dump(std::span<const std::string> lines, const FindSource& find_source) {
   static const RE2 heading(R"(Thread |Current thread |Handler of |goroutine \d|")");
+  // CPython's faulthandler gives up after 100 frames. That of 3.15 also does so at the frame that
+  // the interpreter puts below an __init__, once it has specialised the call.
+  static const RE2 gives_up(R"(  (\.\.\.|<\w+ frame>))");
   ThreadDump dump;
   std::string previous;
   std::optional<std::size_t> handler;
@@ -81,13 +84,20 @@ ThreadDump read_thread_dump(std::span<const std::string> lines, const FindSource
     constexpr std::string_view notice = "Other code runs as ";
     if (line.starts_with(notice)) with_other_code.insert(line.substr(notice.size()));
     re2::StringPiece rest(line);
-    if (RE2::Consume(&rest, heading)) dump.threads.emplace_back();
+    if (RE2::Consume(&rest, heading)) {
+      dump.threads.emplace_back();
+      dump.labels.emplace_back(rest.data(), rest.size());
+    }
     if (line.starts_with("Handler of ")) handler = dump.threads.size() - 1;
     if (line.starts_with("Thread of a promise")) dump.has_promises = true;
 
     std::optional<reports::StackFrame> frame = frame_in(line, std::exchange(previous, line));
-    if (frame && !dump.threads.empty() && dump.threads.back().size() < frames_per_thread_max)
+    if (dump.threads.empty()) continue;
+    if (frame && dump.threads.back().size() < frames_per_thread_max) {
       dump.threads.back().push_back(*std::move(frame));
+    } else if (frame || RE2::FullMatch(line, gives_up)) {
+      dump.truncated.insert(dump.threads.size() - 1);
+    }
   }
 
   dump.go_root = go_root_in(dump);

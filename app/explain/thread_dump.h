@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -16,6 +17,10 @@ struct ThreadDump {
   /// The innermost frame of each thread comes first. A frame of the JVM has the path of its source
   /// below the source root, such as com/shop/Billing.java.
   std::vector<std::vector<reports::StackFrame>> threads;
+  /// What the runtime calls each of `threads`, such as "0x7f2f3c821780 [Thread-1 (watch)]".
+  std::vector<std::string> labels;
+  /// The indices of the threads whose outer frames are missing.
+  std::set<std::size_t> truncated;
   /// Where the user's code has last passed the record's id to a library. Only Python and Node show
   /// it.
   std::vector<reports::StackFrame> handler;

@@ -108,9 +108,9 @@ Result<> NextStart::run(Broker& broker, const ReadSettings& read) {
 
 Result<> NextStart::follow_settings(const ReadSettings& read) {
   for (;;) {
-    Result<BrokerConfig> settings = read();
+    const Result<BrokerConfig> settings = read();
     can_read_settings_ = settings && settings->bootstrap_servers();
-    next_ = can_read_settings_ ? *std::move(settings) : running_;
+    next_ = can_read_settings_ ? *settings : running_;
     refusal_ = can_read_settings_ ? refusal_of_start(next_, running_) : "";
     next_.node_id = running_.node_id;
     TRY(sleep_until(after(env_.clock.now(), settings_read_interval)));

@@ -15,7 +15,8 @@ import time
 def from_stream(write):
     import redis
 
-    server = redis.Redis()
+    # By default redis-py times out after 5 s, and retries. These programs do neither.
+    server = redis.Redis(socket_timeout=None, retry=None)
     for position in itertools.cycle("0>"):
         for _, entries in server.xreadgroup("all", "one", {"orders": position}, 4, block=10_000):
             for entry, fields in entries:
@@ -48,7 +49,7 @@ def cache():
     """Redis is no queue here, and the orders come from Kafka."""
     import redis
 
-    from_topic(lambda body: redis.Redis().sadd("invoices", body))
+    from_topic(lambda body: redis.Redis(retry=None).sadd("invoices", body))
 
 
 def mongodb():

@@ -90,7 +90,8 @@ def snapshot():
 def queue_worker():
     import redis
 
-    database, queue = open_database(), redis.Redis("redis", decode_responses=True)
+    database = open_database()
+    queue = redis.Redis("redis", decode_responses=True, socket_timeout=None, retry=None)
     while queue.lmove("processing", "in", "RIGHT", "LEFT"):
         pass
     while True:

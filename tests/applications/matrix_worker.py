@@ -29,7 +29,7 @@ def patiently(function, *arguments, **options):
 def redis_server():
     import redis
 
-    return redis.Redis()
+    return redis.Redis(socket_timeout=None, retry=None)
 
 
 def orders(server, wait=lambda: time.sleep(1)):

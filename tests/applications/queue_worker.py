@@ -16,7 +16,9 @@ import time
 
 import redis
 
-store = redis.Redis.from_url(os.environ.get("REDIS_URL", "redis://"), decode_responses=True)
+store = redis.Redis.from_url(
+    os.environ.get("REDIS_URL", "redis://"), socket_timeout=None, decode_responses=True
+)
 
 
 def from_stream():

@@ -65,7 +65,10 @@ def awaits_last():
 def claims(idle_ms=100_000):
     import redis
 
-    store, name = redis.Redis.from_url(os.environ["REDIS_URL"]), os.environ["INSTANCE"]
+    store, name = (
+        redis.Redis.from_url(os.environ["REDIS_URL"], socket_timeout=None),
+        os.environ["INSTANCE"],
+    )
     try:
         store.xgroup_create("in", "g", "0", mkstream=True)
     except redis.ResponseError:

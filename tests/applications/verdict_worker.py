@@ -105,7 +105,7 @@ def confirms_too_much():
 
 
 def races():
-    store = redis.Redis.from_url(os.environ["REDIS_URL"])
+    store = redis.Redis.from_url(os.environ["REDIS_URL"], socket_timeout=None)
     while True:
         if taken := store.blpop("in", 10):
             total = int(store.get("total") or 0)
@@ -142,7 +142,7 @@ def ages():
 
 
 def skips_failures():
-    store = redis.Redis.from_url(os.environ["REDIS_URL"])
+    store = redis.Redis.from_url(os.environ["REDIS_URL"], socket_timeout=None)
     position = "0"
     while True:
         for _, entries in store.xread({"in": position}, block=10_000):

@@ -22,6 +22,7 @@ import kafka
 import pytest
 import wire
 from cluster import Cluster
+from kafka.net.sasl.oauth import AbstractTokenProvider
 from tokens import Issuer, base64url
 
 from broker import Broker, kcat, wait_until
@@ -206,7 +207,7 @@ class Clients(SaslCase):
     def test_kafka_python_logs_in_with_bare_tokens(self):
         issuer = self.issuer
 
-        class Tokens(kafka.oauth.AbstractTokenProvider):
+        class Tokens(AbstractTokenProvider):
             def token(self):
                 return issuer.token()
 

@@ -19,7 +19,7 @@ COMMITS_FIRST = """
     """
 STREAM_WORKER = """
     import redis
-    store = redis.Redis()
+    store = redis.Redis(socket_timeout=None, retry=None)
     last = store.get("last") or "0"
     while True:
         [(_, [(last, order)])] = store.xread({"orders": last}, 1, 0)

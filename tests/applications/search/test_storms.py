@@ -10,7 +10,7 @@ INCOMPLETE = 6
 # After its fifth broken connection, it acknowledges its pending entries without their work.
 WORKER = """
 import redis
-server, position, broken = redis.Redis(), "0", 0
+server, position, broken = redis.Redis(socket_timeout=None, retry=None), "0", 0
 while True:
     try:
         found = server.xreadgroup("billing", "one", {"orders": position}, block=5000)
@@ -69,7 +69,7 @@ class FailedStorm(InProject):
 # It acknowledges an entry without its output if the helper has not rendered it within 5 ms.
 IMPATIENT = """
 import queue, redis, threading, time
-server, jobs, rendered = redis.Redis(), queue.SimpleQueue(), {}
+server, jobs, rendered = redis.Redis(socket_timeout=None, retry=None), queue.SimpleQueue(), {}
 def render():
     while True:
         number, fields = jobs.get()

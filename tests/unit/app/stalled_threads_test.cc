@@ -58,6 +58,25 @@ TEST_CASE("stalled threads: each end of a user's thread counts, and none of the 
   CHECK(signature_between({worker, "std wait 1"}, {worker, "std run 2"}).empty());
 }
 
+TEST_CASE("stalled threads: frames that a dump lacks are no sign of a difference") {
+  const auto between = [](const std::vector<std::string>& stalled,
+                          const std::vector<std::string>& usual) {
+    return signature_of_stall(compare_threads(std::vector{dump_with_app_sources(stalled)},
+                                              std::vector{dump_with_app_sources(usual)}));
+  };
+  const std::string get = R"(  File "app.py", line 3 in get)";
+  const std::string main = R"(  File "app.py", line 9 in main)";
+  const std::string watch = R"(  File "app.py", line 5 in watch)";
+  const std::vector<std::string> both{"Thread 1", get, main, "Thread 2", watch};
+
+  for (const std::string end : {"  <invalid frame>", "  ..."}) {
+    CHECK(between({"Current thread 1", get, end}, both) == "ended: watch");
+    CHECK(between({"Thread 3", get, end}, both).empty());
+    CHECK(between({"Thread 1", end, "Thread 2", watch}, both).empty());
+    CHECK(between(both, {"Thread 1", get, end, "Thread 2", watch}).empty());
+  }
+}
+
 TEST_CASE("stalled threads: a thread that polls differs only where the baseline never is") {
   const ThreadDump polls = written_threads({"app main 1"});
   const ThreadDump sleeps = written_threads({"app main 2", "app timer 5"});

@@ -25,7 +25,7 @@ if "kafka" in (SOURCE, TARGET):
 if "redis" in (SOURCE, TARGET):
     import redis
 
-    lists = redis.Redis("redis", socket_timeout=30)
+    lists = redis.Redis("redis", socket_timeout=30, retry=None)
 
 
 @contextlib.contextmanager
