@@ -76,8 +76,9 @@ struct Half {
   NodeId host = no_node;
   Endpoint local{};
   bool attached = false;  // Whether a Stream or a listener's queue holds this half.
-  /// Whether the machine lost power. After its restart, the machine has no state for this
-  /// connection.
+  Time closed_at = no_deadline;
+  /// Whether the machine has no state for this connection any more: it lost power, or gave up on
+  /// the bytes of a closed socket.
   bool machine_lost = false;
   bool broken = false;    // Whether either side has reset the connection.
   bool aborted = false;   // Whether this half's own Stream has reset the connection.

@@ -12,6 +12,11 @@ namespace {
 // IANA's range of ephemeral ports starts here.
 constexpr std::uint16_t first_ephemeral_port = 49152;
 
+// Linux stops resending the bytes of a closed socket after eight retries, which take 102 s on a LAN
+// (tcp_orphan_retries in tcp(7)). It notices that at its next timer, and those are at most 120 s
+// apart.
+constexpr Duration orphan_lifetime = 120s;
+
 bool is_loopback(std::string_view name) {
   return name == "localhost" || name == "127.0.0.1" || name == "::1";
 }
@@ -160,6 +165,14 @@ void Internet::retransmit(Connection& connection, std::size_t side) {
   const Duration longest = std::max<Duration>({lost_for, 200ms, options.latency.min});
   const Time arrives =
       kernel_.now + pipe.random.retransmission.between(options.latency.min, longest);
+
+  Half& sender = connection.half[side];
+  if (sender.closed_at != no_deadline && !pipe.segments.empty() &&
+      arrives - std::max(sender.closed_at, pipe.segments.front().arrives) > orphan_lifetime) {
+    sender.machine_lost = true;
+    clear_pipe(pipe, /*keep_arrived=*/true);
+    return release_if_done(connection);
+  }
 
   for (std::size_t i = 0; i < pipe.segments.size(); ++i) {
     Segment& segment = pipe.segments.at(i);

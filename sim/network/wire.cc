@@ -249,6 +249,7 @@ void Internet::abort(Connection& connection, std::size_t side) {
 void Internet::close(Connection& connection, std::size_t side, bool injected) {
   Half& half = connection.half[side];
   half.attached = false;
+  half.closed_at = kernel_.now;
   if (kernel_.tap.on_close) kernel_.tap.on_close(flow_of(connection, side));
   if (!half.broken) {
     half.injected = injected;

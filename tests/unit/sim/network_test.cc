@@ -394,3 +394,31 @@ TEST_CASE("network: injected resets and refusals are marked as injected") {
   REQUIRE(world.faults().count_of(sim::FaultKind::reset) > 50);
   REQUIRE(world.faults().count_of(sim::FaultKind::refuse) > 10);
 }
+
+TEST_CASE("network: the bytes of a killed process outlast a short partition, but not a long one") {
+  const bool is_long = GENERATE(false, true);
+  sim::World world({.seed = 9});
+  std::string seen;
+  const sim::NodeId server = world.add_node("server", {"server"}, [&](Env& env) {
+    auto stream = env.network.listen({"server", port}).value()->accept(no_deadline).value();
+    std::vector<std::uint8_t> buffer(10);
+    Result<std::size_t> count = stream->read_some(buffer, at(500s));
+    if (!count) {
+      REQUIRE(write_all(*stream, as_bytes("anybody?"), no_deadline).has_value());
+      count = stream->read_some(buffer, at(510s));
+    }
+    seen = count ? as_text(Bytes(buffer).first(*count)) : to_string(count.error().code);
+  });
+  const sim::NodeId client = world.add_node("client", {"client"}, [](Env& env) {
+    auto stream = env.network.connect({"server", port}, no_deadline).value();
+    (void)sleep_until(at(2s));
+    (void)write_all(*stream, as_bytes("late"), no_deadline);
+    (void)sleep_until(no_deadline);
+  });
+  world.schedule(at(1s), [&] { world.partition({client}, {server}); });
+  world.schedule(at(3s), [&] { world.kill(client); });
+  world.schedule(at(is_long ? 300s : 20s), [&] { world.heal_all(); });
+  world.run_for(600s);
+  CHECK(seen == (is_long ? "connection_reset" : "late"));
+  CHECK(world.open_connections() == 0);
+}
