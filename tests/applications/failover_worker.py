@@ -128,5 +128,6 @@ while True:
     try:
         globals()[sys.argv[1]]()
     except Exception as error:
-        print(repr(error), file=sys.stderr)
-        time.sleep(10**7 if any(text in repr(error) for text in sys.argv[2:]) else 3)
+        said = f"{type(error).__name__}: {error}"
+        print(said, file=sys.stderr)
+        time.sleep(10**7 if any(text in said for text in sys.argv[2:]) else 3)

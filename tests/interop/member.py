@@ -56,12 +56,15 @@ def confluent():
 def kafka_python():
     from kafka import KafkaConsumer
 
+    # kafka-python 3.0.13 loses its assignment if a poll times out between JoinGroup and SyncGroup.
+    # So its polls are long, and SIGTERM interrupts them.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
     settings = {key.replace(".", "_"): value for key, value in SETTINGS.items()}
     with contextlib.closing(
         KafkaConsumer(topic, group_id=client, fetch_max_wait_ms=100, **settings)
     ) as consumer:
-        while not ended:
-            for records in consumer.poll(50).values():
+        while True:
+            for records in consumer.poll(60_000).values():
                 for record in records:
                     show(record.value)
 

@@ -95,4 +95,4 @@ class LateThread(InProject):
     def test_a_storm_finds_a_race_between_threads(self):
         self.write("work.py", IMPATIENT)
         self.write("faultline.toml", WORKING.replace('"lost-response", "storm"', '"storm"'))
-        self.assertIn("had its threads '#2' late", self.app(1, "--runs", 2)["text"])
+        self.assertIn("had its threads 'Thread- (rende' late", self.app(1, "--runs", 2)["text"])
