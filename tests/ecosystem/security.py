@@ -22,7 +22,7 @@ from interop.certificates import Identity
 from interop.tokens import Issuer
 
 CONFLUENT_KAFKA = re.search(
-    "confluent-kafka==.*", (Path(__file__).parents[1] / "interop" / "requirements.txt").read_text()
+    "confluent-kafka==.*", (Path(__file__).parents[1] / "requirements.txt").read_text()
 )[0]
 LOGIN_SECONDS, RECORDS = 3, 80
 LOGIN_SETTINGS = (f"connections.max.reauth.ms={LOGIN_SECONDS * 1000}", *clients.SETTINGS)
