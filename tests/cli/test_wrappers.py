@@ -40,7 +40,7 @@ class Wrappers(InFolder):
         (plugin / "bin/faultline").symlink_to(FAULTLINE)
 
     def python(self, status, *words, **variables):
-        own = {"PATH": os.path.dirname(sys.executable), "PYTHONPATH": self.folder}
+        own = {"PATH": os.environ["PATH"], "PYTHONPATH": self.folder}
         options = {"program": [sys.executable, "-B"], "cwd": self.project, "env": own | variables}
         return self.call(status, *words, **options).stdout
 
