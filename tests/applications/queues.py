@@ -56,7 +56,7 @@ QUEUE_EXAMPLES = {
         VENV,
         celery("redis", "swept", "swept.py"),
         FAULTY + celery("redis", "tasks", "enqueue.py"),
-        "redis-no-ack",
+        "redis-early-ack",
     ),
     "bullmq": Example(
         "bullmq",

@@ -21,7 +21,7 @@ public final class FaultlineExtension
   public Faultline resolveParameter(ParameterContext parameter, ExtensionContext context) {
     String name = context.getRequiredTestClass().getSimpleName()
         + context.getTestMethod().map(method -> "." + method.getName()).orElse("");
-    return store(context).getOrComputeIfAbsent(
+    return store(context).computeIfAbsent(
         context.getUniqueId(), id -> new Faultline(name), Faultline.class);
   }
 
