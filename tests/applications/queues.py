@@ -55,8 +55,9 @@ QUEUE_EXAMPLES = {
         "celery",
         VENV,
         celery("redis", "swept", "swept.py"),
-        FAULTY + celery("redis", "tasks", "enqueue.py"),
-        "redis-early-ack",
+        # It has late acks, so only the gap after BRPOP can lose a task.
+        celery("redis", "tasks", "enqueue.py"),
+        "redis-no-ack",
     ),
     "bullmq": Example(
         "bullmq",
