@@ -5,6 +5,7 @@ resumes."""
 import argparse
 import collections
 import concurrent.futures
+import fcntl
 import hashlib
 import json
 import os
@@ -32,21 +33,42 @@ CAUSES = ("right cause", "false cause", "no cause")
 BOTH = ("both", "not both")
 
 
-def build(broker):
-    """Returns the built program. Its folder has all that its tests need."""
-    if broker == "systems":
-        shutil.copytree(HERE / broker, BUILT / broker, dirs_exist_ok=True)
-        return BUILT / broker / "service.py"
+def write_if_changed(path, content):
+    """Another test may be reading the file, and would find it empty while it is written."""
+    if not path.exists() or path.read_bytes() != content:
+        path.write_bytes(content)
 
-    sources, built = (HERE, BUILT) if broker == "kafka" else (HERE / "queues", BUILT / "queues")
-    built.mkdir(parents=True, exist_ok=True)
+
+def copy_if_changed(source, target):
+    write_if_changed(pathlib.Path(target), pathlib.Path(source).read_bytes())
+    shutil.copymode(source, target)
+
+
+def build_in_go(sources, built):
+    built.mkdir(exist_ok=True)
     for source in (*sources.glob("*.go"), sources / "go.mod", sources / "schema.sql"):
-        shutil.copy(source, built)
+        copy_if_changed(source, built / source.name)
     for keys in of_kafka.VALUES["keys"]:
-        (built / f"{keys}-keys.jsonl").write_text("".join(of_kafka.input_lines(keys)))
+        write_if_changed(built / f"{keys}-keys.jsonl", "".join(of_kafka.input_lines(keys)).encode())
     for command in (["go", "mod", "tidy"], ["go", "build", "-buildvcs=false"]):
         subprocess.run(command, cwd=built, check=True)
     return built / built.name
+
+
+def build(broker):
+    """Returns the built program. Its folder has all that its tests need, and they share it."""
+    BUILT.mkdir(parents=True, exist_ok=True)
+    with open(BUILT / "lock", "w") as lock:
+        # Without the lock, a second test could put go.mod back between `tidy` and `build`.
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if broker == "kafka":
+            return build_in_go(HERE, BUILT)
+        if broker != "systems":
+            return build_in_go(HERE / "queues", BUILT / "queues")
+        shutil.copytree(
+            HERE / broker, BUILT / broker, copy_function=copy_if_changed, dirs_exist_ok=True
+        )
+        return BUILT / broker / "service.py"
 
 
 def test(program, choices, folder, options):

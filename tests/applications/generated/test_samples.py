@@ -1,6 +1,9 @@
 """Tests samples of the generated programs. Each verdict must be right, and no cause false."""
 
+import concurrent.futures
 import dataclasses
+import subprocess
+import threading
 
 import pytest
 
@@ -17,6 +20,21 @@ pytestmark = [pytest.mark.ci, pytest.mark.needs("go")]
 def score(broker, count, *options):
     words = ["--program", FAULTLINE, "--broker", broker, "--count", str(count), "--misses", "0"]
     assert not runner.main([*words, *options])
+
+
+def test_builds_in_one_folder_take_turns_and_rewrite_no_input(monkeypatch):
+    schema = runner.build("nats").with_name("schema.sql")
+    written, run, busy = schema.stat().st_mtime_ns, subprocess.run, threading.Lock()
+
+    def run_alone(*arguments, **options):
+        assert busy.acquire(blocking=False), "two builds use the folder at once"
+        run(*arguments, **options)
+        busy.release()
+
+    monkeypatch.setattr(subprocess, "run", run_alone)
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        list(pool.map(runner.build, ["nats", "redis"]))
+    assert schema.stat().st_mtime_ns == written
 
 
 @pytest.mark.parametrize("broker, count", [("kafka", 4), ("nats", 2)])
