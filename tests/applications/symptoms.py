@@ -148,6 +148,9 @@ def main():
             "retries": 0 if gives_up else 1000,
             "throttle_cb": lambda event: print("throttled for", event.throttle_time),
         }
+        # By default librdkafka refuses a topic for 30 s once it was missing. The observer would
+        # send nothing during the next fault.
+        | ({"topic.metadata.propagation.max.ms": 1000} if NAME == "observer" else {})
     )
     if NAME == "late-retry":
         return retry_late(producer)

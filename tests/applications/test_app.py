@@ -238,7 +238,7 @@ class Verdicts(AppCase):
         )
         self.assertEqual((result["verdict"], result["failure"]["fix"]), ("stalled", ""))
 
-    @pytest.mark.nightly(every=3)
+    @pytest.mark.ci
     def test_the_client_notices_each_fault_of_its_requests(self):
         faults = {
             'kind = "throttle"\nlatency = "7ms"': "throttled for 0.007",
@@ -321,7 +321,7 @@ class Evidence(AppCase):
         )
         self.assertEqual(result["settled_runs"], 1)
 
-    @pytest.mark.nightly(every=3)
+    @pytest.mark.ci
     def test_a_timer_that_fires_when_a_broker_returns_is_no_stall(self):
         options = (*IN_AND_OUT, "--faults", "broker-down", "--runs", 1)
         result = self.app(NO_FAILURE, *options, "--", PYTHON, TIMERS, "cautious")

@@ -6,7 +6,7 @@ import pathlib
 import sys
 import time
 
-from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 
 NAME = sys.argv[1]
 CLUSTER = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
@@ -91,8 +91,13 @@ def copy():
                 break
             signed = json.dumps({"id": record.value().decode(), "pid": os.getpid()})
             send(signed if NAME == "signed" else record.value(), record.key())
-        if batch:
-            consumer.commit(asynchronous=False)
+        try:
+            if batch:
+                consumer.commit(asynchronous=False)
+        except KafkaException:
+            # The outage may have ended its session. A restart would forget the pause.
+            if NAME != "cautious":
+                raise
 
 
 if NAME == "one-partition":
