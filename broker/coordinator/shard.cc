@@ -20,7 +20,14 @@ protocol::BatchView batch_of_step(const Step& step) {
     if (!record.header.empty()) headers.push_back({"id", Slice::copy_of(record.header)});
     builder.append(step.wall_ms, record.key, record.value, headers);
   }
-  return protocol::BatchView::parse(std::move(builder).build().value()).value();
+  protocol::BatchView batch =
+      protocol::BatchView::parse(std::move(builder).build().value()).value();
+  // Without a timestamp, an empty batch would look like a filler that compaction has left, and no
+  // other replica could repair its log with it (BatchHeader::thinned).
+  if (step.records.empty())
+    batch.set_timestamps(protocol::TimestampType::create_time,
+                         std::max<std::int64_t>(step.wall_ms, 0));
+  return batch;
 }
 
 }  // namespace

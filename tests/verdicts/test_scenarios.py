@@ -616,6 +616,21 @@ def test_kafka_waits_for_the_last_leader_although_a_new_minimum_clears_the_elr(r
     run(text, "--seeds=4", *(f"--set=cluster.config.{one}" for one in quick), duration="7s")
 
 
+def test_a_coordinator_repairs_its_empty_batches_from_a_replica_that_cannot_lead(run):
+    """The coordinator writes an empty batch for each OffsetFetch. Here broker-0 commits alone after
+    the damage, so it has to mend its log, and cannot copy it anew from a leader."""
+    text = settings(offsets_topic_num_partitions=1, min_insync_replicas=1) + TOPIC + WRITER
+    text += """cluster.brokers = 2
+    cluster.dedicated_controllers = true
+    group = [{ name = "g", count = 2, stay = ["200ms", "500ms"] }]
+    fault = [
+      { at = "1500ms", kind = "bit_rot", node = "broker-0", path = "offsets-0/00", count = 200 },
+      { at = "2s", kind = "kill", node = "broker-1", restart_after = "3s" },
+      { at = "4500ms", kind = "kill", node = "broker-0", restart_after = "1s" },
+    ]"""
+    assert first_line(run(text, "--seeds=4", duration="6s")).startswith("valid: 4 of 4 seeds")
+
+
 def test_a_log_that_a_slow_disk_is_creating_is_no_leftover():
     changes = 'like="kafka-4"', 'duration="6s"', 'disk.sync_latency="1s"', 'retarget_from="0s"'
     options = (f"--set={one}" for one in changes)

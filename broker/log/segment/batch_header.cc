@@ -48,8 +48,13 @@ Result<BatchHeader> read_batch_header(Bytes bytes) {
   header.control = (attributes & control_bit) != 0;
   const std::int64_t count = load_be<std::int32_t>(at + at_count);
   header.empty = count == 0;
-  header.thinned =
-      count - 1 != header.last_offset_delta || (attributes & protocol::delete_horizon_bit) != 0;
+  // A coordinator writes an empty batch to confirm that it still leads. That batch has a timestamp
+  // and no producer. An empty batch of compaction has a producer, or no timestamp.
+  const bool was_written_empty = header.empty && header.last_offset_delta == 0 &&
+                                 length == batch_header_bytes - batch_prefix_bytes &&
+                                 !header.has_producer() && header.max_timestamp >= 0;
+  header.thinned = (count - 1 != header.last_offset_delta && !was_written_empty) ||
+                   (attributes & protocol::delete_horizon_bit) != 0;
   header.purged = (attributes & protocol::purged_bit) != 0;
 
   if (at[at_magic] != magic) return Error(Errc::corrupt, "no batch of magic 2");
