@@ -631,6 +631,32 @@ def test_a_coordinator_repairs_its_empty_batches_from_a_replica_that_cannot_lead
     assert first_line(run(text, "--seeds=4", duration="6s")).startswith("valid: 4 of 4 seeds")
 
 
+def test_a_group_that_stalls_after_the_read_of_the_majority_has_lost_no_record(run):
+    """The known bug leaves partitions without an owner, so the last final reads never begin."""
+    text = """bug = ["kafka-9801"]
+    cluster.brokers = 3
+    topic = [{ name = "t", partitions = 4 }]
+    producer = [{ name = "w", every = "5ms" }]
+    group = [{ name = "g", count = 2, protocols = ["classic"], static = true }]
+    liveness = { core = "majority", bound = "3s" }
+    [[fault]]
+    at = "0s"
+    kind = "pause"
+    when = "member_joins"
+    delay = "20ms"
+    node = "g-0"
+    for = "900ms"
+    [[fault]]
+    at = "0s"
+    kind = "kill"
+    when = "member_syncs"
+    node = "actor"
+    restart_after = "20ms"
+    """
+    result = run(text, "--seeds=12", status=3, duration="1500ms")
+    assert "no-progress" in first_line(result)
+
+
 def test_a_log_that_a_slow_disk_is_creating_is_no_leftover():
     changes = 'like="kafka-4"', 'duration="6s"', 'disk.sync_latency="1s"', 'retarget_from="0s"'
     options = (f"--set={one}" for one in changes)

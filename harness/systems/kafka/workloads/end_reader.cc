@@ -1,7 +1,6 @@
 #include "harness/systems/kafka/workloads/end_reader.h"
 
 #include <algorithm>
-#include <set>
 #include <tuple>
 #include <utility>
 
@@ -141,16 +140,22 @@ void EndReader::run(Env& env, const Options& options) {
 // The log checker takes a fetched record as evidence that unread records before it are lost. These
 // fetches skip to the end, so that holds only if another reader has read the whole partition.
 std::vector<EndReader::Read> EndReader::reads_for(const checkers::LogHistory& history) const {
-  std::set<checkers::PartitionIndex> read_to_end;
+  std::map<checkers::PartitionIndex, const checkers::LogOperation*> last_final_reads;
   for (const checkers::LogOperation& one : history.operations) {
     if (one.final_read && one.outcome == checkers::Outcome::ok &&
         one.end_offset != checkers::no_offset)
-      read_to_end.insert(one.end_partition);
+      last_final_reads[one.end_partition] = &one;
   }
 
   std::vector<Read> reads = reads_;
   std::erase_if(reads, [&](const Read& read) {
-    return read.is_fetch && !read_to_end.contains(read.record.partition);
+    if (!read.is_fetch) return false;
+    const auto found = last_final_reads.find(read.record.partition);
+    if (found == last_final_reads.end()) return true;
+    // The surviving majority is read while producers still write, and that read may be the last.
+    const checkers::LogOperation& final_read = *found->second;
+    return read.completed.events > final_read.invoke_index &&
+           read.record.offset >= final_read.end_offset;
   });
   return reads;
 }
