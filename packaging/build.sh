@@ -9,6 +9,17 @@ set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 program=$(realpath -e "$1")
 output=$(realpath -m "$2")
+
+# A machine with a newer GCC may have a newer C++ library than Debian's. dpkg-shlibdeps does not
+# notice that, and the package would install a program that cannot start.
+known=$(dpkg-query --control-show libstdc++6 symbols)
+for needed in $(objdump -p "$program" | grep -oE '(GLIBCXX|CXXABI)_[0-9.]+$'); do
+  [[ $known != *" $needed@"* ]] || continue
+  echo "$program needs $needed, which Debian's libstdc++6 does not have." >&2
+  echo "Package the full build instead: ./dev package" >&2
+  exit 1
+done
+
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 umask 022

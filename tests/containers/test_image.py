@@ -13,7 +13,7 @@ import pytest
 from containers import modules
 from containers.engine import IMAGE, engine_with_image
 from package.debian_root import wait_for
-from support.program import FAULTLINE
+from support.program import FAULTLINE, ROOT, dev
 
 pytestmark = [pytest.mark.nightly, pytest.mark.serial, pytest.mark.needs("podman", "micromamba")]
 
@@ -24,7 +24,9 @@ BROKERS = "127.0.0.1:9092,127.0.0.1:9093,127.0.0.1:9094"
 
 @pytest.fixture(scope="module")
 def shared_engine():
-    with engine_with_image(FAULTLINE) as engine:
+    # Only the full build is sure to run with Debian's C++ library: cmake/Profile.cmake.
+    dev("build", "--app", "--full")
+    with engine_with_image(ROOT / "build/release/cli/faultline") as engine:
         yield engine
 
 
