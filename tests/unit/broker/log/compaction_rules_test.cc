@@ -151,6 +151,14 @@ TEST_CASE(
                             filler(5, std::int64_t{INT32_MAX} + 1, 1, false)));
 }
 
+TEST_CASE("compaction: a coordinator's empty batch is not thinned, also after it was copied") {
+  const protocol::BatchView batch = compaction::filler(3, 4, 1, false);
+  CHECK(read_batch_header(batch.bytes())->thinned);
+  batch.set_timestamps(protocol::TimestampType::create_time, 1000);
+  CHECK(!read_batch_header(batch.bytes())->thinned);
+  CHECK(!read_batch_header(compaction::clipped(batch, 0, 9).bytes())->thinned);
+}
+
 TEST_CASE(
     "compaction: a pass is triggered by ratio, lag or horizon, and stops at young or unstable "
     "records") {
