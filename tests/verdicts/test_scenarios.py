@@ -618,7 +618,7 @@ def test_kafka_waits_for_the_last_leader_although_a_new_minimum_clears_the_elr(r
 
 def test_a_coordinator_repairs_its_empty_batches_from_a_replica_that_cannot_lead(run):
     """The coordinator writes an empty batch for each OffsetFetch. Here broker-0 commits alone after
-    the damage, so it has to mend its log, and cannot copy it anew from a leader."""
+    the damage, so it has to repair its log, and cannot copy it anew from a leader."""
     text = settings(offsets_topic_num_partitions=1, min_insync_replicas=1) + TOPIC + WRITER
     text += """cluster.brokers = 2
     cluster.dedicated_controllers = true
@@ -631,29 +631,41 @@ def test_a_coordinator_repairs_its_empty_batches_from_a_replica_that_cannot_lead
     assert first_line(run(text, "--seeds=4", duration="6s")).startswith("valid: 4 of 4 seeds")
 
 
-def test_a_group_that_stalls_after_the_read_of_the_majority_has_lost_no_record(run):
+STALLING_GROUP = """bug = ["kafka-9801"]
+cluster.brokers = 3
+topic = [{ name = "t", partitions = 4 }]
+producer = [{ name = "w", every = "5ms" }]
+group = [{ name = "g", count = 2, protocols = ["classic"], static = true }]
+liveness = { core = "majority", bound = "3s" }
+[[fault]]
+at = "0s"
+kind = "pause"
+when = "member_joins"
+delay = "20ms"
+node = "g-0"
+for = "900ms"
+[[fault]]
+at = "0s"
+kind = "kill"
+when = "member_syncs"
+node = "actor"
+restart_after = "20ms"
+"""
+READER_AT_THE_END = """[[consumer]]
+name = "r"
+start = "latest"
+[[fault]]
+at = "1s"
+kind = "kill"
+node = "r-0"
+restart_after = "forever"
+"""
+
+
+@pytest.mark.parametrize("reader", ["", READER_AT_THE_END], ids=["alone", "latest"])
+def test_a_stall_after_the_read_of_the_majority_is_no_lost_record(run, reader):
     """The known bug leaves partitions without an owner, so the last final reads never begin."""
-    text = """bug = ["kafka-9801"]
-    cluster.brokers = 3
-    topic = [{ name = "t", partitions = 4 }]
-    producer = [{ name = "w", every = "5ms" }]
-    group = [{ name = "g", count = 2, protocols = ["classic"], static = true }]
-    liveness = { core = "majority", bound = "3s" }
-    [[fault]]
-    at = "0s"
-    kind = "pause"
-    when = "member_joins"
-    delay = "20ms"
-    node = "g-0"
-    for = "900ms"
-    [[fault]]
-    at = "0s"
-    kind = "kill"
-    when = "member_syncs"
-    node = "actor"
-    restart_after = "20ms"
-    """
-    result = run(text, "--seeds=12", status=3, duration="1500ms")
+    result = run(STALLING_GROUP + reader, "--seeds=12", status=3, duration="1500ms")
     assert "no-progress" in first_line(result)
 
 

@@ -152,7 +152,8 @@ std::vector<EndReader::Read> EndReader::reads_for(const checkers::LogHistory& hi
     if (!read.is_fetch) return false;
     const auto found = last_final_reads.find(read.record.partition);
     if (found == last_final_reads.end()) return true;
-    // The surviving majority is read while producers still write, and that read may be the last.
+    // The surviving majority is read while producers still write. If the run then stalls, no final
+    // read covers their newer records.
     const checkers::LogOperation& final_read = *found->second;
     return read.completed.events > final_read.invoke_index &&
            read.record.offset >= final_read.end_offset;

@@ -75,7 +75,8 @@ class CheckingReader final : public FinalReader {
     if (compacted_copy(partition) != log_at_start_)
       return Error(Errc::closed, "the compacted log was replaced during the read");
     TRY(note_log_start(partition));
-    state_.read_to_end.insert(partition);
+    // The read of the surviving majority does not cover the records that producers add after it.
+    if (state_.stopping) state_.read_to_end.insert(partition);
     return {};
   }
 
