@@ -1,9 +1,9 @@
 // The batches that compaction writes. Layout: docs/internals/formats/record-batch.md.
 //
 // A *thinned* batch has lost records, but keeps its offsets, leader epoch, producer and sequences.
-// A *filler* is an empty batch without a producer. It replaces a run of removed batches, so that a
-// log never has a gap between batches. Both kinds are marked as *purged* once a tombstone or a
-// marker has been removed from their offset range.
+// A *filler* replaces a run of removed batches, so that a log has no gaps. It has no records and no
+// producer. Neither has a coordinator's empty batch, which compaction may merge like a filler. Both
+// kinds are marked as *purged* once a tombstone or a marker has been removed from their offsets.
 #pragma once
 
 #include <cstdint>
