@@ -14,13 +14,14 @@ namespace {
 constexpr std::size_t loss_steps_max = 3;
 constexpr Duration series_gap = 1s;  // A longer time without a lost record ends a series.
 
-std::vector<LossStep> lossy_truncations(const RunResult& result, std::span<const RunEvent> events) {
+std::vector<LossStep> lossy_truncations(const RunResult& result, std::span<const RunEvent> events,
+                                        std::span<const checkers::LostRecord> records) {
   std::vector<LossStep> steps;
   for (const RunEvent& event : events) {
     if (event.role == RunEvent::Role::change && event.offsets.size() == 2) steps.push_back({event});
   }
 
-  for (const checkers::LostRecord& lost : result.log.lost) {
+  for (const checkers::LostRecord& lost : records) {
     const Time sent = result.history.operations[lost.send].invoked;
     const checkers::LogRecord& record = result.history.records[lost.record];
     const auto step = std::ranges::find_if(steps, [&](const LossStep& cut) {
@@ -39,10 +40,11 @@ std::vector<LossStep> lossy_truncations(const RunResult& result, std::span<const
   return steps;
 }
 
-std::vector<LossStep> lost_series(const RunResult& result) {
+std::vector<LossStep> lost_series(const RunResult& result,
+                                  std::span<const checkers::LostRecord> records) {
   std::vector<LossStep> steps;
   std::map<checkers::PartitionIndex, std::size_t> newest;
-  for (const checkers::LostRecord& lost : result.log.lost) {
+  for (const checkers::LostRecord& lost : records) {
     const Time sent = result.history.operations[lost.send].invoked;
     const checkers::PartitionIndex partition = result.history.records[lost.record].partition;
     if (!newest.contains(partition) || sent - steps[newest[partition]].event.at > series_gap) {
@@ -65,9 +67,15 @@ std::vector<LossStep> lost_series(const RunResult& result) {
 
 }  // namespace
 
-std::vector<LossStep> loss_steps(const RunResult& result, std::span<const RunEvent> events) {
-  std::vector<LossStep> steps =
-      result.sampled.real ? lost_series(result) : lossy_truncations(result, events);
+std::vector<LossStep> loss_steps(const RunResult& result, std::span<const RunEvent> events,
+                                 checkers::Acks acks) {
+  std::vector<checkers::LostRecord> records = result.log.lost;
+  std::erase_if(records, [&](const checkers::LostRecord& lost) {
+    return result.history.operations[lost.send].acks != acks;
+  });
+
+  std::vector<LossStep> steps = result.sampled.real ? lost_series(result, records)
+                                                    : lossy_truncations(result, events, records);
   stable_sort_by(steps, [](const LossStep& step) { return UINT64_MAX - step.records; });
   steps.resize(std::min(steps.size(), loss_steps_max));
   return steps;

@@ -10,9 +10,11 @@
 
 namespace faultline::harness {
 
-/// Returns the few largest steps, the largest first. A step is the first truncation of a record's
-/// offset after it was sent. The harness cannot see the truncations of real servers, so there a
-/// step is a series of acknowledgements whose records are gone.
-std::vector<LossStep> loss_steps(const RunResult& result, std::span<const RunEvent> events);
+/// Returns the few steps that have lost the most records sent with `acks`, the largest first. A
+/// step is the first truncation of a record's offset after it was sent. The harness cannot see the
+/// truncations of real servers, so there a step is a series of acknowledgements whose records are
+/// gone.
+std::vector<LossStep> loss_steps(const RunResult& result, std::span<const RunEvent> events,
+                                 checkers::Acks acks);
 
 }  // namespace faultline::harness

@@ -190,6 +190,25 @@ bool is_plain_loss(std::string_view rule) {
   return rule == lost_write || rule == lost_acks_1 || rule == lost_acks_0;
 }
 
+// A chain explains only the records that its rule is about. A leader that is cut off may lose a
+// thousand records with acks=1, and have no part in the loss of one with acks=all.
+checkers::Acks acks_of_loss(std::string_view rule) {
+  if (rule == checkers::anomaly::lost_acks_0) return checkers::Acks::none;
+  return rule == checkers::anomaly::lost_acks_1 ? checkers::Acks::leader : checkers::Acks::all;
+}
+
+// If records were lost under several settings of acks, the text counts only those with `acks`.
+// It is empty if none of those is lost.
+std::string loss_text(const checkers::Impact& impact, checkers::Acks acks) {
+  checkers::Impact own;
+  if (acks == checkers::Acks::all) own.acks_all = impact.acks_all;
+  if (acks == checkers::Acks::leader) own.acks_1 = impact.acks_1;
+  if (acks == checkers::Acks::none) own.acks_0 = impact.acks_0;
+  if (!own.any()) return {};
+  if (own.lost() + impact.by_groups.lost == impact.lost()) return impact_text(impact);
+  return impact_text(own) + (acks == checkers::Acks::all ? " (acks=all)" : "");
+}
+
 }  // namespace
 
 Violation KafkaExplainer::violation_of(const checkers::Finding& finding,
@@ -211,8 +230,9 @@ Violation KafkaExplainer::violation_of(const checkers::Finding& finding,
         finding.subject.name + " took no write for " + in_seconds(violation.at - violation.from);
 
   // The other loss rules keep their own sentences, which explain why the record had to be retained.
-  if (is_plain_loss(finding.anomaly) && result.log.impact.any())
-    violation.text = impact_text(result.log.impact);
+  if (const std::string total = loss_text(result.log.impact, acks_of_loss(finding.anomaly));
+      is_plain_loss(finding.anomaly) && !total.empty())
+    violation.text = total;
   if (const std::int64_t offset = reports::record_of(finding, result.history);
       offset != checkers::no_offset)
     violation.offset = offset;
@@ -224,8 +244,8 @@ void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& 
                                  const RunResult& result, std::span<const RunEvent> events) const {
   const checkers::Rule& rule = checkers::rule_of(finding.anomaly);
   if (is_plain_loss(finding.anomaly) || finding.anomaly == checkers::anomaly::unseen)
-    violation.losses = loss_steps(result, events);
-  // The chain of a plain loss ends in the total, so it follows the partition that has lost most.
+    violation.losses = loss_steps(result, events, acks_of_loss(finding.anomaly));
+  // The chain of a plain loss ends in a total, so it follows the partition that has lost most.
   if (is_plain_loss(finding.anomaly) && !violation.losses.empty()) {
     const LossStep& largest = violation.losses.front();
     if (!largest.event.is_about(finding.subject)) {
