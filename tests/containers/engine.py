@@ -96,9 +96,19 @@ def base_root(package):
     return cached(f"image-{zlib.crc32(names.encode()):08x}", make)
 
 
+@contextlib.contextmanager
+def namespaces_of(pid):
+    """Yields a command that enters the namespaces which the process has now. Podman copies a file
+    by moving a thread into the container for good. If that is its main thread, /proc/PID/ns names
+    the container from then on."""
+    with open(f"/proc/{pid}/ns/net") as net, open(f"/proc/{pid}/ns/mnt") as mount:
+        own = f"/proc/{os.getpid()}/fd"
+        yield "nsenter", f"--net={own}/{net.fileno()}", f"--mount={own}/{mount.fileno()}"
+
+
 class Engine:
-    def __init__(self, pid):
-        self.enter = ("nsenter", f"--target={pid}", "--net", "--mount")
+    def __init__(self, enter):
+        self.enter = enter
 
     def run(self, *command, variables=None, **options):
         """Runs a command where the published ports are. Returns: its stdout."""
@@ -184,7 +194,7 @@ def engine_with_image(program):
             stack.callback(service.terminate)
             socket = f"/proc/{service.pid}/root/run/podman.sock"
             wait_for("Podman", lambda: service.poll() is not None or os.path.exists(socket))
-            engine = Engine(service.pid)
+            engine = Engine(stack.enter_context(namespaces_of(service.pid)))
             engine.clear()
             stack.callback(engine.clear)
             engine.build_image(program)
