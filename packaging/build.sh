@@ -12,7 +12,7 @@ output=$(realpath -m "$2")
 
 # A machine with a newer GCC may have a newer C++ library than Debian's. dpkg-shlibdeps does not
 # notice that, and the package would install a program that cannot start.
-known=$(dpkg-query --control-show libstdc++6 symbols)
+known=$(dpkg-query --control-show "libstdc++6:$(dpkg --print-architecture)" symbols)
 for needed in $(objdump -p "$program" | grep -oE '(GLIBCXX|CXXABI)_[0-9.]+$'); do
   [[ $known != *" $needed@"* ]] || continue
   echo "$program needs $needed, which Debian's libstdc++6 does not have." >&2
