@@ -105,9 +105,7 @@ BatchView filler(std::int64_t base_offset, std::int64_t next_offset, std::int32_
 BatchView clipped(const BatchView& batch, std::int64_t begin, std::int64_t end) {
   begin = std::max(begin, batch.base_offset());
   end = std::min(end, batch.next_offset());
-  // A coordinator's empty batch has to keep its timestamp, which a new filler would not have.
-  const bool is_whole = begin == batch.base_offset() && end == batch.next_offset();
-  return is_filler(batch) && begin < end && !is_whole
+  return is_filler(batch) && begin < end
              ? filler(begin, end, batch.partition_leader_epoch(), batch.is_purged())
              : batch;
 }

@@ -1,9 +1,9 @@
 // The batches that compaction writes. Layout: docs/internals/formats/record-batch.md.
 //
 // A *thinned* batch has lost records, but keeps its offsets, leader epoch, producer and sequences.
-// A *filler* replaces a run of removed batches, so that a log has no gaps. It has no records and no
-// producer. Neither has a coordinator's empty batch, which compaction may merge like a filler. Both
-// kinds are marked as *purged* once a tombstone or a marker has been removed from their offsets.
+// A *filler* is an empty batch without a producer and a timestamp. It replaces a run of removed
+// batches, so that a log never has a gap between batches. Both kinds are marked as *purged* once a
+// tombstone or a marker has been removed from their offset range.
 #pragma once
 
 #include <cstdint>
@@ -19,8 +19,10 @@ namespace faultline::compaction {
 
 using protocol::BatchView;
 
+/// A coordinator's empty batch is no filler until compaction reaches it. Up to then a copy must
+/// keep its bytes, so that another replica can repair its log with it.
 inline bool is_filler(const BatchView& batch) {
-  return batch.count() == 0 && !batch.has_producer_id();
+  return batch.count() == 0 && !batch.has_producer_id() && batch.max_timestamp() < 0;
 }
 /// Returns the time from which the batch's tombstones, or its marker, may be removed (KIP-534).
 std::optional<std::int64_t> delete_horizon_of(const BatchView& batch);

@@ -157,6 +157,13 @@ TEST_CASE("compaction: a coordinator's empty batch is not thinned, also after it
   batch.set_timestamps(protocol::TimestampType::create_time, 1000);
   CHECK(!read_batch_header(batch.bytes())->thinned);
   CHECK(!read_batch_header(compaction::clipped(batch, 0, 9).bytes())->thinned);
+  CHECK(!compaction::joined(batch, compaction::filler(4, 5, 1, false)));
+
+  FilteredLog log;
+  log.add(batch);
+  log.add(keyed_batch("a=1"));
+  CHECK(log.pass() == "1:a=1");
+  CHECK(read_batch_header(log.batches[0].bytes())->thinned);
 }
 
 TEST_CASE(
