@@ -44,7 +44,7 @@ static void map_members(JsonMapping& json, RetentionPolicy& it) {
   json("partition", it.partition)("log_start", it.log_start)("deleted_below", it.deleted_below);
   json("retention", it.retention)("retention_bytes", it.retention_bytes)("compact", it.compact);
   json("min_compaction_lag", it.min_compaction_lag)("delete_retention", it.delete_retention);
-  json("resets_to_start", it.resets_to_start);
+  json("resets_to_start", it.resets_to_start)("after_final_read", it.after_final_read);
 }
 
 static void map_members(JsonMapping& json, LinearizabilityRules& it) {

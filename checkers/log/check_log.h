@@ -54,6 +54,9 @@ struct RetentionPolicy {
   /// Whether a seek without an offset goes to the log start. The records that a consumer skips
   /// there had been deleted by then.
   bool resets_to_start = false;
+  /// If true, `log_start` does not excuse a record that the partition's last final read had to
+  /// return. It is for a run that went on after that read, with readers that may skip records.
+  bool after_final_read = false;
 
   bool skips_only_a_prefix() const { return resets_to_start && !compact; }
 };

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string_view>
@@ -22,6 +23,7 @@ class Contents {
         promises_(check.promises),
         model_(check.model),
         required_from_(check.required_from),
+        required_by_read_(offsets_required_by_read(history_, promises_)),
         found_(check.found),
         excused_until_(last_excess(history_, promises_.claims)) {}
 
@@ -178,9 +180,24 @@ class Contents {
   // Returns whether the value may have been legitimately deleted. Once a partition has deleted any
   // records, this includes all values with unknown offsets.
   bool no_longer_required(const LogModel::Value& value) const {
-    const std::int64_t bound = required_from_[value.partition];
+    const std::int64_t bound =
+        (is_due_at_final_read(value) ? required_by_read_ : required_from_)[value.partition];
     return bound > 0 && (value.last_index == no_row ||
                          model_.at_index(value.partition, value.last_index).offset < bound);
+  }
+
+  static std::vector<std::int64_t> offsets_required_by_read(const LogHistory& history,
+                                                            LogPromises promises) {
+    std::erase_if(promises.retention, std::mem_fn(&RetentionPolicy::after_final_read));
+    return required_offsets(history, promises);
+  }
+
+  bool is_due_at_final_read(const LogModel::Value& value) const {
+    const LogOperation& writer = history_.operations[value.writer];
+    const std::uint32_t read = model_.overview.partitions[value.partition].final_read;
+    return read != no_row && writer.outcome == Outcome::ok &&
+           writer.completion_index < history_.operations[read].invoke_index &&
+           should_have_seen(read, value);
   }
 
   // Returns whether the final read `read` should have seen `value`. A read_committed read stops at
@@ -423,6 +440,7 @@ class Contents {
   const LogPromises& promises_;
   const LogModel& model_;
   const std::vector<std::int64_t>& required_from_;  // The first required offset of each partition.
+  const std::vector<std::int64_t> required_by_read_;  // The same, at its last final read.
   FindingList& found_;
   const std::optional<Time> excused_until_;
   std::vector<std::string> unchecked_;

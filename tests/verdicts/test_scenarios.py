@@ -617,8 +617,8 @@ def test_kafka_waits_for_the_last_leader_although_a_new_minimum_clears_the_elr(r
 
 
 def test_a_coordinator_repairs_its_empty_batches_from_a_replica_that_cannot_lead(run):
-    """The coordinator writes an empty batch for each OffsetFetch. Here broker-0 commits alone after
-    the damage, so it has to repair its log, and cannot copy it anew from a leader."""
+    """The coordinator writes an empty batch for an OffsetFetch with require_stable. Here broker-0
+    commits alone after the damage, so it has to repair its log, and cannot copy a leader's."""
     text = settings(offsets_topic_num_partitions=1, min_insync_replicas=1) + TOPIC + WRITER
     text += """cluster.brokers = 2
     cluster.dedicated_controllers = true
@@ -667,6 +667,30 @@ def test_a_stall_after_the_read_of_the_majority_is_no_lost_record(run, reader):
     """The known bug leaves partitions without an owner, so the last final reads never begin."""
     result = run(STALLING_GROUP + reader, "--seeds=12", status=3, duration="1500ms")
     assert "no-progress" in first_line(result)
+
+
+def test_a_stall_hides_no_loss_that_the_read_of_the_majority_has_shown(run):
+    """The reader begins at the end, so only that read shows what the unclean election has lost."""
+    text = settings(min_insync_replicas=1, unclean_leader_election_enable="true")
+    text += "cluster.dedicated_controllers = true\n" + STALLING_GROUP.replace("5ms", "20ms")
+    text += """[[consumer]]
+    name = "r"
+    start = "latest"
+    [[fault]]
+    at = "100ms"
+    kind = "partition"
+    node = "leader of t-0"
+    peer = "brokers"
+    for = "3s"
+    [[fault]]
+    at = "2900ms"
+    kind = "power_loss"
+    node = "leader of t-0"
+    restart_after = "2s"
+    """
+    seeds = run(text, "--seeds=12", "--json", status=1, duration="4s").json["seeds"]
+    stalls = [one for one in seeds if "no-progress" in str(one["anomalies"])]
+    assert sum(one["impact"]["acks_all"]["lost"] > 0 for one in stalls) > len(stalls) / 2
 
 
 def test_a_log_that_a_slow_disk_is_creating_is_no_leftover():

@@ -87,15 +87,19 @@ bool may_begin_in_middle(const Scenario& scenario, const std::string& topic) {
 }
 
 // A record that no reader got, although one got a later record, is lost only if nobody may pass
-// over it. Without the partition's final read that is unknown if a reader begins in the middle, or
-// if retention may have deleted the record unseen.
+// over it. Without the partition's last final read that is unknown if a reader begins in the
+// middle, or if retention may have deleted the record unseen. But a record that the earlier read of
+// the surviving majority has missed is lost in any case.
 void excuse_unread_partitions(const RunState& state, checkers::LogPromises& promises) {
   for (const auto& [index, partition] : state.recorder.history().topic_partitions) {
     if (state.read_to_end.contains(partition)) continue;
     const RetentionLimits limits = retention_limits(state, partition.topic);
     if (may_begin_in_middle(state.scenario, partition.topic) ||
         (!state.sees_inside && (limits.age || limits.bytes)))
-      promises.retention.push_back({index, INT64_MAX, INT64_MAX});
+      promises.retention.push_back({.partition = index,
+                                    .log_start = INT64_MAX,
+                                    .deleted_below = INT64_MAX,
+                                    .after_final_read = true});
   }
 }
 

@@ -56,7 +56,8 @@ LivenessFailure CoreProof::missing_at(Time deadline) {
     return {"final-reads",
             fmt::format("of {} partitions that had to make progress, {} had accepted a write and "
                         "{} were read; the last error was: {}",
-                        demanded_.size(), reads_.written, reads_.read, reads_.last_error)};
+                        demanded_.size(), reads_.written, reads_.read,
+                        reads_.last_error.empty() ? "none" : reads_.last_error)};
   }
 
   const auto in_core = [this](std::int32_t broker) { return core_.has_broker(broker); };

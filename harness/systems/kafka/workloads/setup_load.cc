@@ -29,6 +29,7 @@ class CheckingReader final : public FinalReader {
       : FinalReader(env, state, client, number, reads.last_error),
         state_(state),
         reads_(reads),
+        is_last_(state.stopping),
         admin_(env, state.cluster_config("final-reader", state.own_timeout()), "final"),
         final_checks_(env, state) {}
 
@@ -47,9 +48,8 @@ class CheckingReader final : public FinalReader {
       ++reads_.read;
     }
 
-    for (const auto& [topic, key] : state_.stopping
-                                        ? state_.settings.settled()
-                                        : std::set<std::pair<std::string, std::string>>()) {
+    for (const auto& [topic, key] :
+         is_last_ ? state_.settings.settled() : std::set<std::pair<std::string, std::string>>()) {
       const Time give_up = after(env_.clock.now(), state_.attempt_timeout());
       while (!check_setting(topic, key, give_up)) {
         if (!sleep_until(after(env_.clock.now(), between_attempts))) return;
@@ -76,14 +76,14 @@ class CheckingReader final : public FinalReader {
       return Error(Errc::closed, "the compacted log was replaced during the read");
     TRY(note_log_start(partition));
     // The read of the surviving majority does not cover the records that producers add after it.
-    if (state_.stopping) state_.read_to_end.insert(partition);
+    if (is_last_) state_.read_to_end.insert(partition);
     return {};
   }
 
   // These checks are skipped while other clients are active, because deletions and new records
   // then change the brokers' responses.
   client::ClientResult<> on_whole_read(const TopicPartition& partition) override {
-    if (!state_.stopping) return {};
+    if (!is_last_) return {};
     const client::ClientResult<> asked = final_checks_.ask(partition, records_);
     return asked || is_unlisted(asked.error()) ? client::ClientResult<>() : asked;
   }
@@ -133,6 +133,8 @@ class CheckingReader final : public FinalReader {
   // These members never change.
   RunState& state_;
   FinalReads& reads_;
+  // False for the reader of the surviving majority, also if it is still busy when the clients stop.
+  const bool is_last_;
   // These members change, and exist only in memory.
   client::Admin admin_;
   FinalChecks final_checks_;

@@ -116,6 +116,23 @@ TEST_CASE("log checker: lost-write: records removed by retention or DeleteRecord
   has_only(script, anomaly::lost_write, {1, 3}, rules);
 }
 
+TEST_CASE("log checker: lost-write: an excuse after the final read leaves what that read missed") {
+  Script script;
+  script.send(1, {0, 10});
+  script.send(1, {1, 11});
+  script.final_poll(2, {{1, 11}}, 2);
+  script.send(1, {2, 12});
+  script.send(1, {3, 13});
+  script.poll(3, {{3, 13}});
+  LogPromises rules;
+  rules.retention = {
+      {.partition = script.partition(0), .log_start = INT64_MAX, .deleted_below = INT64_MAX}};
+  is_valid(script, rules);
+  rules.retention[0].after_final_read = true;
+  CHECK(only(check(script, rules)) == anomaly::lost_write);
+  CHECK(check(script, rules).impact.acks_all.lost == 1);
+}
+
 TEST_CASE("log checker: unseen: the final read reached the end without an acknowledged value") {
   Script unseen;
   unseen.send(1, {0, 10});
