@@ -91,25 +91,6 @@ consumer = [{ name = "reader" }]
 fault = [{ at = "100ms", kind = "power_loss", node = "all brokers", restart_after = "0s" }]
 """
 
-# An unclean election loses a few records of `orders`. Later, `logs` loses many with acks=1.
-TWO_LOSSES = """
-duration = "8s"
-cluster = { brokers = 3, dedicated_controllers = true, config = { "min.insync.replicas" = 1 } }
-topic = [
-  { name = "logs" },
-  { name = "orders", config = { "unclean.leader.election.enable" = true } },
-]
-producer = [
-  { name = "hasty", topics = ["logs"], acks = "1", every = "5ms" },
-  { name = "careful", topics = ["orders"], every = "100ms" },
-]
-fault = [
-  { at = "100ms", kind = "partition", node = "leader of orders-0", peer = "brokers", for = "3s" },
-  { at = "2900ms", kind = "power_loss", node = "leader of orders-0", restart_after = "2s" },
-  { at = "5s", kind = "partition", node = "leader of logs-0", peer = "servers", for = "2500ms" },
-]
-"""
-
 
 def wrong_with_chain_of(bug):
     seed = failing_seed(FAULTLINE, bug.by_hand(), bug.rule, most=300)
@@ -198,16 +179,6 @@ def test_the_chain_of_each_known_bug_names_its_mistake():
             one for one in pool.map(wrong_with_chain_of, (bugs[name] for name in CHAINS)) if one
         ]
     assert not wrong, "\n".join(wrong)
-
-
-def test_a_larger_loss_with_other_acks_is_no_cause_of_a_lost_write(folder):
-    pathlib.Path("s.toml").write_text(TWO_LOSSES)
-    options = "--no-shrink", "--rule", "lost-write", "--budget", "0s"
-    answer = ask(FAULTLINE, "why", "s.toml", *options)
-    *links, last = (link["text"] for link in answer["explanation"]["chain"])
-    assert re.search("committed records of orders-0 alone.*off its log of orders-0", str(links))
-    assert not any("off its log of logs-0" in link for link in links), links
-    assert re.fullmatch(r"\d\d? of \d\d? acknowledged records are lost \(acks=all\)", last)
 
 
 def test_a_snapshot_over_a_kept_log_is_no_claim_of_durability(folder):

@@ -2,6 +2,7 @@
 // that have lost the most.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -16,5 +17,14 @@ namespace faultline::harness {
 /// gone.
 std::vector<LossStep> loss_steps(const RunResult& result, std::span<const RunEvent> events,
                                  checkers::Acks acks);
+
+struct PartitionLoss {
+  Subject partition;
+  Time since;  // When the first of its lost records was sent.
+};
+
+/// Returns the partition that has lost the most records sent with `acks`. It need not have a step:
+/// a record with acks=0 may be lost before any log has it.
+std::optional<PartitionLoss> largest_loss(const RunResult& result, checkers::Acks acks);
 
 }  // namespace faultline::harness

@@ -190,23 +190,47 @@ bool is_plain_loss(std::string_view rule) {
   return rule == lost_write || rule == lost_acks_1 || rule == lost_acks_0;
 }
 
-// A chain explains only the records that its rule is about. A leader that is cut off may lose a
+// A chain explains only the records with the acks of its rule. A leader that is cut off may lose a
 // thousand records with acks=1, and have no part in the loss of one with acks=all.
 checkers::Acks acks_of_loss(std::string_view rule) {
   if (rule == checkers::anomaly::lost_acks_0) return checkers::Acks::none;
   return rule == checkers::anomaly::lost_acks_1 ? checkers::Acks::leader : checkers::Acks::all;
 }
 
-// If records were lost under several settings of acks, the text counts only those with `acks`.
-// It is empty if none of those is lost.
-std::string loss_text(const checkers::Impact& impact, checkers::Acks acks) {
-  checkers::Impact own;
-  if (acks == checkers::Acks::all) own.acks_all = impact.acks_all;
-  if (acks == checkers::Acks::leader) own.acks_1 = impact.acks_1;
-  if (acks == checkers::Acks::none) own.acks_0 = impact.acks_0;
-  if (!own.any()) return {};
-  if (own.lost() + impact.by_groups.lost == impact.lost()) return impact_text(impact);
-  return impact_text(own) + (acks == checkers::Acks::all ? " (acks=all)" : "");
+// Returns the part of the impact that is about `acks`, or nothing if no such record is lost.
+std::string loss_text(checkers::Impact impact, checkers::Acks acks) {
+  using enum checkers::Acks;
+  const bool has_weaker = impact.acks_1.records > 0 || impact.acks_0.lost > 0;
+  if (acks != all) impact.acks_all.lost = 0;
+  if (acks != leader) impact.acks_1 = {};
+  if (acks != none) impact.acks_0 = {};
+  if (impact.lost() == impact.by_groups.lost) return {};
+  if (acks != all || !has_weaker) return impact_text(impact);
+  return checkers::impact_text({.acks_all = impact.acks_all}) + " (acks=all)";
+}
+
+// The chain of a plain loss ends in a total, so it follows the partition that has lost most. But a
+// loss may have no step, as when a transaction is wrongly aborted. The chain then stays with the
+// finding's record, whose trail shows the abort.
+void follow_largest_loss(Violation& violation, const checkers::Finding& finding,
+                         const RunResult& result) {
+  const checkers::Acks acks = acks_of_loss(finding.anomaly);
+  if (violation.root && checkers::is_loss(violation.root->kind) &&
+      acks_of_loss(violation.root->kind) != acks)
+    violation.root.reset();
+
+  if (violation.losses.empty()) return;
+  violation.at = std::max(violation.at, violation.losses.front().event.at);
+  const std::optional<PartitionLoss> largest = largest_loss(result, acks);
+  if (largest && largest->partition != finding.subject) {
+    const auto step = std::ranges::find_if(violation.losses, [&](const LossStep& one) {
+      return one.event.is_about(largest->partition);
+    });
+    violation.subjects = {largest->partition};
+    violation.from = step == violation.losses.end() ? largest->since : step->since;
+    violation.offset.reset();
+    violation.root.reset();
+  }
 }
 
 }  // namespace
@@ -245,17 +269,7 @@ void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& 
   const checkers::Rule& rule = checkers::rule_of(finding.anomaly);
   if (is_plain_loss(finding.anomaly) || finding.anomaly == checkers::anomaly::unseen)
     violation.losses = loss_steps(result, events, acks_of_loss(finding.anomaly));
-  // The chain of a plain loss ends in a total, so it follows the partition that has lost most.
-  if (is_plain_loss(finding.anomaly) && !violation.losses.empty()) {
-    const LossStep& largest = violation.losses.front();
-    if (!largest.event.is_about(finding.subject)) {
-      violation.subjects = largest.event.subjects;
-      violation.from = largest.since;
-      violation.offset.reset();
-      violation.root.reset();
-    }
-    violation.at = std::max(violation.at, largest.event.at);
-  }
+  if (is_plain_loss(finding.anomaly)) follow_largest_loss(violation, finding, result);
 
   const std::optional<Subject> partition = first_like(violation.subjects, about::partition());
   const std::optional<Subject> group = first_like(finding.also_about, about::group());
@@ -287,7 +301,7 @@ void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& 
   want(!of_quorum, about::registration());
   want(!partition && !concerns_coordinator, about::quorum());
   want(!is_safety_rule, about::quorum(), Weight::alarming);
-  want(concerns_coordinator, about::coordinator_log(), Weight::alarming);
+  want(concerns_coordinator || !is_safety_rule, about::coordinator_log(), Weight::alarming);
   want(concerns_coordinator || !is_safety_rule, about::coordinator());
   want(!has_transaction && (concerns_coordinator || !is_safety_rule),
        transaction.value_or(about::transaction()));
