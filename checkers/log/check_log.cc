@@ -46,6 +46,12 @@ std::vector<std::int64_t> required_offsets(const LogHistory& history, const LogP
   return bounds;
 }
 
+std::vector<std::int64_t> offsets_required_by_read(const LogHistory& history,
+                                                   LogPromises promises) {
+  std::erase_if(promises.retention, [](const auto& policy) { return policy.after_final_read; });
+  return required_offsets(history, promises);
+}
+
 Verdict check_run_log(const LogHistory& history, const LogPromises& promises) {
   return check_run_log(history, promises, all_log_rules);
 }

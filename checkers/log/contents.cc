@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <functional>
 #include <optional>
 #include <set>
 #include <string_view>
@@ -184,12 +183,6 @@ class Contents {
         (is_due_at_final_read(value) ? required_by_read_ : required_from_)[value.partition];
     return bound > 0 && (value.last_index == no_row ||
                          model_.at_index(value.partition, value.last_index).offset < bound);
-  }
-
-  static std::vector<std::int64_t> offsets_required_by_read(const LogHistory& history,
-                                                            LogPromises promises) {
-    std::erase_if(promises.retention, std::mem_fn(&RetentionPolicy::after_final_read));
-    return required_offsets(history, promises);
   }
 
   bool is_due_at_final_read(const LogModel::Value& value) const {

@@ -43,6 +43,8 @@ struct LogCheck {
 
 /// Computes LogCheck::required_from for the partitions of `history`.
 std::vector<std::int64_t> required_offsets(const LogHistory& history, const LogPromises& promises);
+/// The same for the time of each partition's last final read (RetentionPolicy::after_final_read).
+std::vector<std::int64_t> offsets_required_by_read(const LogHistory& history, LogPromises promises);
 
 void check_contents(const LogCheck& check);
 void check_order(const LogCheck& check);

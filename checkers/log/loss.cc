@@ -26,6 +26,7 @@ class LossCount {
       : check_(check),
         history_(check.history),
         model_(check.model),
+        required_from_(offsets_required_by_read(check.history, check.promises)),
         endings_(check.history.partitions.size()),
         returned_(check.model.values.size(), false) {
     for (const RetentionPolicy& policy : check.promises.retention) {
@@ -89,7 +90,7 @@ class LossCount {
       for (const LogRecord& record : history_.records_of(operation)) {
         const std::uint32_t p = record.partition.value();
         if (positions && record.offset == 0 && is_of_final_reader(i, p)) endings_[p].pass_from = i;
-        if (!positions && record.offset >= check_.required_from[p])
+        if (!positions && record.offset >= required_from_[p])
           endings_[p].pending_since =
               std::min(endings_[p].pending_since, operation.completion_index);
       }
@@ -148,7 +149,7 @@ class LossCount {
                                     ? history_.records[record].offset
                                     : model_.at_index(value.partition, value.last_index).offset;
 
-    const std::int64_t required_from = check_.required_from[value.partition];
+    const std::int64_t required_from = required_from_[value.partition];
     const bool required =
         required_from == 0 ||
         (offset == no_offset ? send.invoke_index > ending.pending_since : offset >= required_from);
@@ -212,7 +213,8 @@ class LossCount {
   const LogCheck& check_;
   const LogHistory& history_;
   const LogModel& model_;
-  std::vector<Ending> endings_;  // The ending of each partition.
+  const std::vector<std::int64_t> required_from_;  // For each partition, at its last final read.
+  std::vector<Ending> endings_;                    // The ending of each partition.
   // For each value, whether the last pass over its partition returned it.
   std::vector<bool> returned_;
   // Each process's polls that are not ok, in ascending order.

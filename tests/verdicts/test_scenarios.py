@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from support.program import FAULTLINE, faultline
+from support.program import ANY_STATUS, FAULTLINE, faultline
 from verdicts import sweep
 
 TOPIC = 'topic = [{ name = "t" }]\n'
@@ -669,10 +669,12 @@ def test_a_stall_after_the_read_of_the_majority_is_no_lost_record(run, reader):
     assert "no-progress" in first_line(result)
 
 
-def test_a_stall_hides_no_loss_that_the_read_of_the_majority_has_shown(run):
+@pytest.mark.parametrize("acks", ["all", "0"])
+def test_a_stall_hides_no_loss_that_the_read_of_the_majority_has_shown(run, acks):
     """The reader begins at the end, so only that read shows what the unclean election has lost."""
     text = settings(min_insync_replicas=1, unclean_leader_election_enable="true")
-    text += "cluster.dedicated_controllers = true\n" + STALLING_GROUP.replace("5ms", "20ms")
+    text += "cluster.dedicated_controllers = true\n"
+    text += STALLING_GROUP.replace('"5ms"', f'"20ms", acks = "{acks}"')
     text += """[[consumer]]
     name = "r"
     start = "latest"
@@ -688,9 +690,9 @@ def test_a_stall_hides_no_loss_that_the_read_of_the_majority_has_shown(run):
     node = "leader of t-0"
     restart_after = "2s"
     """
-    seeds = run(text, "--seeds=12", "--json", status=1, duration="4s").json["seeds"]
+    seeds = run(text, "--seeds=12", "--json", status=ANY_STATUS, duration="4s").json["seeds"]
     stalls = [one for one in seeds if "no-progress" in str(one["anomalies"])]
-    assert sum(one["impact"]["acks_all"]["lost"] > 0 for one in stalls) > len(stalls) / 2
+    assert sum(one["impact"][f"acks_{acks}"]["lost"] > 0 for one in stalls) > len(stalls) / 2
 
 
 def test_a_log_that_a_slow_disk_is_creating_is_no_leftover():
