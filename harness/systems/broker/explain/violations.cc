@@ -219,18 +219,22 @@ void follow_largest_loss(Violation& violation, const checkers::Finding& finding,
       acks_of_loss(violation.root->kind) != acks)
     violation.root.reset();
 
-  if (violation.losses.empty()) return;
-  violation.at = std::max(violation.at, violation.losses.front().event.at);
+  for (const LossStep& step : violation.losses)
+    violation.at = std::max(violation.at, step.event.at);
   const std::optional<PartitionLoss> largest = largest_loss(result, acks);
-  if (largest && largest->partition != finding.subject) {
-    const auto step = std::ranges::find_if(violation.losses, [&](const LossStep& one) {
-      return one.event.is_about(largest->partition);
-    });
-    violation.subjects = {largest->partition};
-    violation.from = step == violation.losses.end() ? largest->since : step->since;
-    violation.offset.reset();
-    violation.root.reset();
-  }
+  if (!largest || largest->partition == finding.subject) return;
+  const auto step = std::ranges::find_if(violation.losses, [&](const LossStep& one) {
+    return one.event.is_about(largest->partition);
+  });
+  const bool has_step = step != violation.losses.end();
+  // A record with acks=0 has no offset, and so no trail to stay with.
+  if (!has_step && acks != checkers::Acks::none) return;
+
+  violation.subjects = {largest->partition};
+  violation.from = has_step ? step->since : largest->since;
+  violation.at = std::max(violation.at, violation.from);
+  violation.offset.reset();
+  violation.root.reset();
 }
 
 }  // namespace
