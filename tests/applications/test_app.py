@@ -692,7 +692,12 @@ class App(AppCase):
         self.assertRegex(text, r"<samp>billed record-\d+</samp>")
         self.assertRegex(text, r"key-\d.{,30}invoice for record-\d+")
         self.assertNotIn("auto.commit", found["failure"]["fix"])
-        self.assertEqual(found["failure"]["history"]["run"][-1], "was killed")
+        # If the kill comes before the commit's response, the next process's commit is a step too.
+        self.assertRegex(
+            "; ".join(found["failure"]["history"]["run"]),
+            r"^fetched it; committed offset \d+"
+            r"(; was killed|, without a response; was killed(; committed offset \d+)?)$",
+        )
         self.assertRegex(found["failure"]["stack"]["frames"][0], r"app.py:\d+ .*consumer.commit")
         self.assertIn(
             "event for event",
