@@ -47,6 +47,21 @@ need_java() {
 
 need_node() { need_tool Node.js 26 node 'nodejs>=26'; }
 
+# Installs ESLint and TypeScript, again if tools/javascript has changed.
+need_javascript_checks() {
+  need_node
+  local folder=$ROOT/build/tools/javascript wanted
+  wanted=$(cat "$ROOT"/tools/javascript/*)
+  (
+    locked tools
+    [[ $(cat "$folder/installed" 2>/dev/null) != "$wanted" ]] || exit 0
+    say "installing tools/javascript/package.json from npm into build/tools/javascript"
+    rm -rf "$folder" && mkdir -p "$folder" && cp "$ROOT"/tools/javascript/* "$folder"
+    npm install --prefix "$folder" --silent --ignore-scripts --no-audit --no-fund >&2
+    printf '%s\n' "$wanted" >"$folder/installed"
+  )
+}
+
 need_python() {
   local minimum
   minimum=$(<"$ROOT/.python-version")

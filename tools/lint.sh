@@ -62,13 +62,26 @@ lint_tidy() {
   with_compile_commands tools/tidy.py || failed+=(clang-tidy)
 }
 
+# The tools of a language are installed only if it has new files.
+lint_new() {
+  say "lint: the linters and type checkers of new files"
+  local languages SETTINGS=("${SETTINGS[@]}" FAULTLINE_TESTS=ON)
+  languages=$("$PYTHON" -B tools/lint_new.py --languages)
+  need "${UNIT_PACKAGES[@]}"
+  ! grep -qx javascript <<<"$languages" || need_javascript_checks
+  ! grep -qx go <<<"$languages" || need_go
+  ! grep -qx java <<<"$languages" || need_java
+  with_compile_commands tools/lint_new.py || failed+=(new)
+}
+
 cmd_lint() {
   local checks failed=() check
   case $* in
-    '') checks=(text changed tidy) ;;
-    --includes) checks=(text includes tidy) ;;
-    '--only text' | '--only changed' | '--only includes' | '--only tidy') checks=("$2") ;;
-    *) die "usage: ./dev lint [--includes | --only text|changed|includes|tidy]" ;;
+    '') checks=(text new changed tidy) ;;
+    --includes) checks=(text new includes tidy) ;;
+    '--only text' | '--only new' | '--only changed' | '--only includes' | '--only tidy')
+      checks=("$2") ;;
+    *) die "usage: ./dev lint [--includes | --only text|new|changed|includes|tidy]" ;;
   esac
   need "${BUILD_PACKAGES[@]}" "${LINT_PACKAGES[@]}"
   with_app

@@ -4,8 +4,7 @@ clean results.
 Such a check takes seconds for each file, while preprocessing takes a fraction of a second. A file
 is only looked at again when its preprocessed text, its flags or the check itself have changed, so
 that linting after a small edit is quick. Clones share the cache, as they do with ccache: the path
-of a clone does not matter. Tests are left out: Catch2's macros expand to code that the checks
-reject.
+of a clone does not matter.
 """
 
 import concurrent.futures
@@ -53,12 +52,13 @@ def git(*arguments):
     ).stdout.split()
 
 
-def units(build):
-    """Those of a configured build folder that hold tracked sources, tests and fuzzers aside."""
+def units(build, with_tests=False):
+    """Those of a configured build folder that hold tracked sources."""
     ours = {
         ROOT / name
         for name in git("ls-files", "--cached", "--others", "--exclude-standard", "*.cc")
-        if not name.startswith(("cmake/", "packaging/", "tests/"))
+        if not name.startswith(("cmake/", "packaging/"))
+        and (with_tests or not name.startswith("tests/"))
     }
     seen = set()
     for entry in json.loads((build / "compile_commands.json").read_text()):

@@ -39,7 +39,8 @@ def test_it(name):
         os._exit(0)
     assert not (ROOT / f"build/fail {name}").exists()
 """
-COMMON = ["lint --only text", "lint --only changed", "build --app release all", "test"]
+COMMON = [f"lint --only {check}" for check in ("text", "new", "changed")]
+COMMON += ["build --app release all", "test"]
 RELEASE = "release --test -k test_tarball"
 
 
@@ -85,7 +86,7 @@ def repository(folder):
 
 def test_a_bare_run_has_the_common_steps_and_one_shard_and_names_the_rest(repository):
     said = repository.run()
-    assert repository.commands[1:5] == COMMON and RELEASE not in repository.commands
+    assert repository.commands[1:6] == COMMON and RELEASE not in repository.commands
     assert sum("random.toml --seeds" in command for command in repository.commands) == 2
     chosen = repository.tests
     assert len(chosen) == 1 and re.search(r"shard \d of 3, by the hash of the tree", said)
