@@ -23,7 +23,7 @@ Result<> check_history(quorum::Node& node, Caller& caller, protocol::RequestHead
 
   if (!shown.empty())
     caller.introduction = std::make_shared<quorum::ClusterMessage>(
-        TRY(quorum::decode_message(Slice::copy_of(shown))));
+        TRY(quorum::decode_peer_message(Slice::copy_of(shown))));
   if (caller.introduction != nullptr && !node.shares_history(*caller.introduction))
     return Error(Errc::unreachable, "the peer is a node of another history");
   return {};

@@ -13,7 +13,7 @@ namespace faultline {
 /// Call it for each request, because either node may have diverged since the last one. Takes the
 /// history out of `header`.
 /// Errors: unreachable (the caller is a node of another history, or this node is left out and the
-/// request is not ApiVersions); as quorum::decode_message().
+/// request is not ApiVersions); as quorum::decode_peer_message().
 Result<> check_history(quorum::Node& node, Caller& caller, protocol::RequestHeader& header);
 
 /// Returns the error for closing connections while this node is *left out*, that is, while the

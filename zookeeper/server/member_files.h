@@ -15,8 +15,8 @@
 namespace faultline::zookeeper {
 
 using ServerIds = std::set<std::int32_t>;
-/// The members in each voter's file, by the voter's id. Voters that are down, have reconfig
-/// enabled, or run an older program are missing.
+/// The members in each voter's file, by the voter's id. Voters that are down or have reconfig
+/// enabled are missing.
 using MemberFiles = std::map<std::int32_t, Members>;
 
 ServerIds participants_of(const Members& members);

@@ -58,17 +58,14 @@ class SessionTracker {
     std::int64_t made_at_ns = 0;  // The time of the report, on the reporting server's clock.
     std::vector<SessionId> sessions{};
     std::vector<std::int32_t> live_servers{};
-    /// In a report, this list holds the sender or is empty. Older servers neither send nor read it.
+    /// In a report, this list holds the sender or is empty.
     std::vector<std::int32_t> full_servers{};
-    std::string file{};  // The `server.N` lines. Older servers neither send nor read them.
+    std::string file{};  // The `server.N` lines. They are left out if there are none.
 
     static bool fields(auto& io, auto& self) {
-      if (!io(self.is_confirmation, self.made_at_ns, self.sessions, self.live_servers))
+      if (!io(self.is_confirmation, self.made_at_ns, self.sessions, self.live_servers,
+              self.full_servers))
         return false;
-      if constexpr (std::remove_reference_t<decltype(io)>::reads) {
-        if (io.remaining() == 0) return true;
-      }
-      if (!io(self.full_servers)) return false;
       if constexpr (std::remove_reference_t<decltype(io)>::reads) {
         return io.remaining() == 0 || io(self.file);
       } else {

@@ -190,18 +190,15 @@ class ControllerChannel {
         TRY(connection_to(leader, is_held_back<Request>, deadline));
     const Duration held_back = is_held_back<Request> ? deadline - env_.clock.now() : Duration();
     const client::CallOptions options{.deadline = deadline, .broker_may_wait = held_back};
-    if constexpr (!std::is_same_v<Sender, ThisBroker>) {
-      // An older controller does not support envelopes. Its cluster has no ACLs either, so this
-      // broker's own check was enough.
-      if (connection->version_of(protocol::ApiKey::envelope)) {
-        const protocol::Version version = TRY(connection->version_of(Request::api_key));
-        return call_in_envelope(request, version, sender,
-                                [&](const protocol::EnvelopeRequest& envelope) {
-                                  return connection->call(envelope, options);
-                                });
-      }
+    if constexpr (std::is_same_v<Sender, ThisBroker>) {
+      return connection->call(request, options);
+    } else {
+      const protocol::Version version = TRY(connection->version_of(Request::api_key));
+      return call_in_envelope(request, version, sender,
+                              [&](const protocol::EnvelopeRequest& envelope) {
+                                return connection->call(envelope, options);
+                              });
     }
-    return connection->call(request, options);
   }
 
   Addressee addressee() const;

@@ -98,10 +98,10 @@ bool Node::is_settled() const {
 
   const auto leader = admitted_.find(core_.leader()->node);
   if (leader == admitted_.end()) return false;
-  const std::optional<raft::Process>& process = leader->second.process;
+  const raft::Process& process = leader->second.process;
   const std::string logged = logged_address(leader->first);
-  return !process || (process->location == raft::Location::at_home &&
-                      (logged.empty() || process->address == logged));
+  return process.location == raft::Location::at_home &&
+         (logged.empty() || process.address == logged);
 }
 
 // --- the addresses of the voters ---
@@ -113,14 +113,6 @@ Result<> Node::check_address(const raft::ReplicaKey& key, const Endpoint& addres
     return Error(code, fmt::format("node {} does not answer at {}: {}", key.node.value(),
                                    to_string(address), why));
   };
-
-  const auto known = admitted_.find(key.node);
-  const bool is_older_program = known != admitted_.end() && !known->second.process;
-  if (is_older_program && transport_.has_link(key.node)) {
-    const auto stream = authenticator_.connect(key.node.value(), address,
-                                               after(env_.clock.now(), 2 * election_timeout()));
-    return stream ? Result<>() : wrong(stream.error().code, to_string(stream.error()));
-  }
 
   const Result<ClusterMessage> answer = transport_.inquire(key.node, to_string(address));
   if (!answer) return wrong(answer.error().code, to_string(answer.error()));
@@ -137,8 +129,8 @@ Result<> Node::check_address(const raft::ReplicaKey& key, const Endpoint& addres
 const raft::Process* Node::process_of(raft::NodeId node) const {
   if (node == config_.self.node) return &process_;
   const auto known = admitted_.find(node);
-  if (known == admitted_.end() || !known->second.process) return nullptr;
-  const raft::Process& process = *known->second.process;
+  if (known == admitted_.end()) return nullptr;
+  const raft::Process& process = known->second.process;
   return transport_.last_heard(node, process.incarnation) ? &process : nullptr;
 }
 
@@ -199,7 +191,7 @@ void Node::run_check(const raft::ReplicaKey& voter, AddressCheck& check) {
 }
 
 void Node::record_confirmed_moves() {
-  std::map<raft::NodeId, std::optional<raft::Process>> processes{{config_.self.node, process_}};
+  std::map<raft::NodeId, raft::Process> processes{{config_.self.node, process_}};
   std::map<raft::NodeId, std::string> configured;
   for (const raft::Voter& voter : core_.voters()) {
     const raft::NodeId node = voter.key.node;

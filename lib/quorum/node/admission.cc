@@ -1,9 +1,7 @@
 // Admission: a link carries messages only if the process at its other end is the node that it
 // claims to be. This file gathers the evidence, and quorum/raft/identity.h decides.
 //
-// The check runs once for each start of a peer's process. A process of an older program does not
-// identify itself. It is checked for each link, and is admitted unless a process that does identify
-// itself has its address or its link.
+// The check runs once for each start of a peer's process.
 #include <fmt/format.h>
 
 #include "quorum/catalog/bugs.h"
@@ -24,10 +22,6 @@ constexpr int refusal_timeouts = 4;
 constexpr std::size_t known_processes_max = 4096;
 constexpr Duration rival_poll_pause = 10ms;
 
-raft::Incarnation incarnation_of(const std::optional<raft::Process>& process) {
-  return process ? process->incarnation : raft::Incarnation();
-}
-
 /// Returns a text such as "10.0.0.7:9093" or "0.0.0.0:9093 on 10.0.0.7".
 std::string whereabouts(const raft::Process& process, const std::string& host) {
   // The texts are cut, because a reason that includes them has to fit into a message.
@@ -40,16 +34,16 @@ std::string whereabouts(const raft::Process& process, const std::string& host) {
 }  // namespace
 
 Result<> Node::admit(const ClusterMessage& first, const Origin& origin) {
+  ENSURE(first.process.has_value());
   const raft::NodeId node = first.message.from.node;
-  const raft::Incarnation incarnation = incarnation_of(first.process);
+  const raft::Incarnation incarnation = first.process->incarnation;
   const auto is_admitted = [&] {
-    return first.process && admitted_.contains(node) &&
-           incarnation_of(admitted_.at(node).process) == incarnation;
+    return admitted_.contains(node) && admitted_.at(node).process.incarnation == incarnation;
   };
   if (is_admitted()) return {};
 
   // A voter that has just moved has registered before it has dialled this node.
-  const bool may_have_moved = registry_ && first.process && core_.voters().find(node) != nullptr &&
+  const bool may_have_moved = registry_ && core_.voters().find(node) != nullptr &&
                               first.process->address != configured_address(node);
   if (may_have_moved) registry_->refresh();
 
@@ -70,7 +64,7 @@ Result<> Node::admit(const ClusterMessage& first, const Origin& origin) {
 
   if (admitted_.size() >= known_processes_max && !admitted_.contains(node))
     std::erase_if(admitted_, [this](const auto& peer) { return !transport_.has_link(peer.first); });
-  admitted_[node] = {first.process, first.message.from, origin.host,
+  admitted_[node] = {*first.process, first.message.from, origin.host,
                      admission == raft::Admission::admit_at_address};
   if (refused_.contains(node) && refused_.at(node).incarnation == incarnation) refused_.erase(node);
   publish_refusal();
@@ -92,7 +86,7 @@ raft::Arrival Node::arrival_of(const ClusterMessage& first, const Origin& origin
     arrival.hinted = to_string(hint_->endpoint);
   arrival.has_voters_id = voter != nullptr;
   arrival.has_voters_directory = core_.voters().contains(key);
-  arrival.is_ahead = first.history && first.history->commit > core_.history().commit;
+  arrival.is_ahead = first.history->commit > core_.history().commit;
   arrival.has_other_history = first.cluster_id != config_.cluster_id || divergence_of(first);
   // A registry says where the peers are, also to a node that has moved.
   arrival.own_location = registry_ ? raft::Location::at_home : process_.location;
@@ -102,8 +96,6 @@ raft::Arrival Node::arrival_of(const ClusterMessage& first, const Origin& origin
   arrival.admits_replacement_elsewhere = config_.admits_replacement_elsewhere;
   if (origin.dialled && to_string(*origin.dialled) == arrival.expected_address())
     arrival.answer = raft::Answer::newcomer;
-  // An older program does not say where it runs, and does not answer inquiries.
-  if (!first.process) arrival.newcomer.address = arrival.expected_address();
 
   const auto known = admitted_.find(key.node);
   const Result<Endpoint> claimed = parse_endpoint(arrival.newcomer.address);
@@ -113,8 +105,8 @@ raft::Arrival Node::arrival_of(const ClusterMessage& first, const Origin& origin
       first.process && (was_at_host || (claimed && claimed->host == origin.host));
 
   // Two processes on one machine cannot have the same listeners, so that is a restart.
-  if (known == admitted_.end() || !known->second.process) return arrival;
-  const raft::Process& earlier = *known->second.process;
+  if (known == admitted_.end()) return arrival;
+  const raft::Process& earlier = known->second.process;
   const bool is_restart =
       known->second.host == origin.host && earlier.listeners == arrival.newcomer.listeners;
   arrival.has_rival = !is_restart && transport_.last_heard(key.node, earlier.incarnation);
@@ -157,7 +149,7 @@ Result<raft::Answer> Node::ask_address(raft::NodeId node, const raft::Arrival& a
 /// restarted, the request itself ends the link.
 Result<bool> Node::ask_rival(raft::NodeId node) {
   if (!admitted_.contains(node)) return false;
-  const raft::Incarnation rival = incarnation_of(admitted_.at(node).process);
+  const raft::Incarnation rival = admitted_.at(node).process.incarnation;
   const Time asked_at = env_.clock.now();
   transport_.send({core_.self(), {node, {}}, core_.term(), raft::Inquiry{}});
   for (;;) {
@@ -243,9 +235,9 @@ void Node::publish_refusal() {
 /// not suspend, and so knows only what the sender says and what admit() has found.
 bool Node::is_at_address(const ClusterMessage& message, const Origin& origin) const {
   const auto known = admitted_.find(message.message.from.node);
-  const bool was_found_there =
-      known != admitted_.end() && known->second.is_at_address &&
-      incarnation_of(known->second.process) == incarnation_of(message.process);
+  const bool was_found_there = known != admitted_.end() && known->second.is_at_address &&
+                               message.process &&
+                               known->second.process.incarnation == message.process->incarnation;
   if (was_found_there) return true;
 
   raft::Arrival arrival = arrival_of(message, origin);

@@ -59,12 +59,12 @@ bool Node::passes_history(const ClusterMessage& received) {
 /// node's higher term would then depose the leader and take over its voters.
 bool Node::is_recovered_beside(const ClusterMessage& received) const {
   const bool is_sole_voter = core_.is_voter() && core_.voters().size() == 1;
-  if (!is_from_leader(received.message) || !is_sole_voter || !received.history) return false;
+  if (!is_from_leader(received.message) || !is_sole_voter) return false;
   return raft::was_recovered_after(core_.history(), *received.history);
 }
 
 std::optional<raft::Divergence> Node::divergence_of(const ClusterMessage& message) const {
-  if (!message.history) return std::nullopt;
+  ENSURE(message.history.has_value());
   // Known bug: a log of another history matches wherever it has the same terms.
   if (bug(bugs::histories_not_compared)) return std::nullopt;
 

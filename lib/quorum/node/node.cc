@@ -159,13 +159,11 @@ void Node::received(ClusterMessage received) {
   bool is_from_member = false;
   if (const auto known = admitted_.find(received.message.from.node); known != admitted_.end()) {
     is_from_member = known->second.is_at_address;
-    std::optional<raft::Process>& process = known->second.process;
-    if (received.process && process) {
-      process = received.process;
+    if (received.process) {
+      known->second.process = *received.process;
       addresses_changed_.notify_all();
     }
-    received.process = process;
-    known->second.key = received.message.from;  // An older program may have restarted unnoticed.
+    received.process = known->second.process;
   }
   report_duplicate(received.message);
   if (!passes_history(received)) return;

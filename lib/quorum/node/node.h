@@ -240,7 +240,7 @@ class Node {
 
   /// The process that this node takes for a peer.
   struct Admitted {
-    std::optional<raft::Process> process;  // This is empty for an older program.
+    raft::Process process;
     raft::ReplicaKey key;
     std::string host;
     bool is_at_address = false;

@@ -47,7 +47,7 @@ struct Transport::Link {
   std::shared_ptr<const raft::Lineage> sent_lineage{};
   std::shared_ptr<const raft::Lineage> received_lineage{};
   std::optional<raft::Process> sent_process{};
-  /// The admitted process at the other end. It is unknown if the peer runs an older program.
+  /// The admitted process at the other end. It is unknown until the first message has come.
   std::optional<raft::Incarnation> admitted{};
   std::string refusal{};  // The reason why the process was not admitted.
 };
@@ -158,7 +158,7 @@ void Transport::open_stream(Peer& peer, const Endpoint& endpoint) {
 }
 
 void Transport::serve(Stream& stream, const Slice& first_frame, const NextFrame& next) {
-  Result<ClusterMessage> first = decode_message(first_frame);
+  Result<ClusterMessage> first = decode_peer_message(first_frame);
   if (!first) {
     env_.trace.emit(frame_refused, {{"error", to_string(first.error())}});
     return;
@@ -190,7 +190,7 @@ void Transport::serve(Stream& stream, const Slice& first_frame, const NextFrame&
     return static_cast<void>(sleep_until(after(env_.clock.now(), options_.backoff.min)));
   }
 
-  if (first->history) link.received_lineage = first->history->lineage;
+  link.received_lineage = first->history->lineage;
   {
     const Attached attached(*this, peer.accepted, link);
     peer.was_heard = true;
@@ -202,11 +202,15 @@ void Transport::serve(Stream& stream, const Slice& first_frame, const NextFrame&
 
 /// Returns whether the link may carry the messages of the process that has sent `first`. Suspends.
 bool Transport::admit(Link& link, const ClusterMessage& first) {
+  if (!first.process) {
+    trace(frame_refused, link.peer, Error(Errc::malformed, "the peer does not name its process"));
+    return false;
+  }
   const Result<> admitted = owner_.admit(first, link.origin);
   if (!admitted && admitted.error() == Errc::invalid_argument)
     link.refusal = admitted.error().detail;
   if (!admitted || closed_) return false;
-  link.admitted = first.process ? first.process->incarnation : raft::Incarnation();
+  link.admitted = first.process->incarnation;
   link.heard = env_.clock.now();
   return true;
 }
@@ -230,7 +234,7 @@ Result<ClusterMessage> Transport::inquire(raft::NodeId node, const std::string& 
   TRY(write_alone(*stream, {node, {}}, raft::Inquiry{address}));
 
   FrameReader frames(*stream, answer_bytes_max);
-  ClusterMessage answer = TRY(decode_message(TRY(frames.next(deadline))));
+  ClusterMessage answer = TRY(decode_peer_message(TRY(frames.next(deadline))));
   if (answer.cluster_id != options_.cluster_id)
     return Error(Errc::invalid_argument, "a node of another cluster answers");
   if (answer.message.from.node != node || !answer.process)
@@ -266,7 +270,7 @@ void Transport::read(Link& link, const NextFrame& next) {
 /// Decodes a frame and delivers its message. Returns false if the frame is invalid or does not come
 /// from the expected node.
 bool Transport::take(Link& link, const Slice& frame) {
-  Result<ClusterMessage> decoded = decode_message(frame, link.received_lineage);
+  Result<ClusterMessage> decoded = decode_peer_message(frame, link.received_lineage);
   if (!decoded) {
     trace(frame_refused, link.peer, decoded.error());
     // An unsupported message may come from a newer build. Message loss is allowed, so the stream
@@ -288,7 +292,7 @@ bool Transport::take(Link& link, const Slice& frame) {
 
   link.heard = env_.clock.now();
   link.responded = link.peer.was_heard = true;
-  if (decoded->history) link.received_lineage = decoded->history->lineage;
+  link.received_lineage = decoded->history->lineage;
   owner_.deliver(std::move(*decoded));
   return true;
 }

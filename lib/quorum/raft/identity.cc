@@ -62,11 +62,10 @@ Admission decide_admission(const Arrival& arrival) {
 }
 
 VoterSet with_confirmed_addresses(const VoterSet& voters, NodeId leader,
-                                  const std::map<NodeId, std::optional<Process>>& processes,
+                                  const std::map<NodeId, Process>& processes,
                                   const std::map<NodeId, std::string>& configured) {
   const auto is = [](Location location) {
-    return
-        [location](const auto& node) { return node.second && node.second->location == location; };
+    return [location](const auto& node) { return node.second.location == location; };
   };
   const auto address_in_settings = [&](NodeId node) {
     return configured.contains(node) ? configured.at(node) : std::string();
@@ -74,7 +73,7 @@ VoterSet with_confirmed_addresses(const VoterSet& voters, NodeId leader,
 
   // A leader that has moved dials only its settings. It must keep doing so until it knows whether
   // the other voters have moved too.
-  const bool has_leader_moved = processes.at(leader)->location == Location::moved;
+  const bool has_leader_moved = processes.at(leader).location == Location::moved;
   const bool have_all_moved = std::ranges::all_of(processes, is(Location::moved));
   if (has_leader_moved && !have_all_moved && std::ranges::none_of(processes, is(Location::at_home)))
     return voters;
@@ -83,8 +82,7 @@ VoterSet with_confirmed_addresses(const VoterSet& voters, NodeId leader,
   for (Voter& voter : updated) {
     const std::string named = address_in_settings(voter.key.node);
     const auto linked = processes.find(voter.key.node);
-    const std::optional<Process> process =
-        linked == processes.end() ? std::nullopt : linked->second;
+    const Process* const process = linked == processes.end() ? nullptr : &linked->second;
 
     if (have_all_moved) {
       // No old address stays, because a quorum that was copied must never reach its original.

@@ -125,10 +125,10 @@ Admission decide_admission(const Arrival& arrival);
 
 /// Returns the voters with the addresses that the leader should write into the log.
 ///
-/// `processes` has the leader and the voters with an open link; a value is empty for an older
-/// program. `configured` has the addresses in the leader's settings.
+/// `processes` has the leader and the voters with an open link. `configured` has the
+/// addresses in the leader's settings.
 VoterSet with_confirmed_addresses(const VoterSet& voters, NodeId leader,
-                                  const std::map<NodeId, std::optional<Process>>& processes,
+                                  const std::map<NodeId, Process>& processes,
                                   const std::map<NodeId, std::string>& configured);
 
 }  // namespace faultline::raft

@@ -90,4 +90,11 @@ Result<ClusterMessage> decode_message(const Slice& frame,
   return std::move(*result);
 }
 
+Result<ClusterMessage> decode_peer_message(const Slice& frame,
+                                           const std::shared_ptr<const raft::Lineage>& received) {
+  ClusterMessage message = TRY(decode_message(frame, received));
+  if (!message.history) return Error(Errc::malformed, "the message lacks its sender's history");
+  return message;
+}
+
 }  // namespace faultline::quorum

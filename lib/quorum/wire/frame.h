@@ -31,10 +31,9 @@ struct ClusterMessage {
   /// The "host:port" of the leader that the message names, or empty if the sender does not know the
   /// address.
   std::string leader_endpoint = {};
-  /// The sender's history. It is absent if the sender runs an older version.
+  /// The sender's history. It is absent only in a message that a node keeps in a file.
   std::optional<raft::History> history = {};
-  /// The sender's process. It is absent if it is unchanged since the last message of the stream, or
-  /// if the sender runs an older version.
+  /// The sender's process. It is absent if it is unchanged since the last message of the stream.
   std::optional<raft::Process> process = {};
 };
 
@@ -57,6 +56,11 @@ bool is_message_frame(const Slice& frame);
 /// Errors:  unsupported (a key or version that this build does not know), truncated, malformed,
 ///          too_large.
 Result<ClusterMessage> decode_message(
+    const Slice& frame, const std::shared_ptr<const raft::Lineage>& received = nullptr);
+
+/// Like decode_message(), for a frame from another node. Errors: also malformed, if it has no
+/// history.
+Result<ClusterMessage> decode_peer_message(
     const Slice& frame, const std::shared_ptr<const raft::Lineage>& received = nullptr);
 
 }  // namespace faultline::quorum

@@ -193,7 +193,7 @@ struct Envelope {
   std::int32_t term = 0;
   /// The endpoint is empty if it is unknown or the message names no leader.
   std::string leader_endpoint{};
-  /// The history is null in a message from an older version, and in a file.
+  /// The history is null in a file.
   std::optional<History> history{};
   /// The first message of a stream has the process, and so has each message after a change of it.
   std::optional<Process> process{};

@@ -52,7 +52,7 @@ class ShareStates {
     std::int64_t cut_offset = -1;
   };
   /// Fences all earlier leaders, and cuts the state where `log` has other records. `log` is empty
-  /// for a leader with an older program.
+  /// if the request has only Kafka's own fields.
   /// Errors: UNKNOWN_TOPIC_OR_PARTITION, FENCED_LEADER_EPOCH, INVALID_REQUEST.
   Outcome<Loaded> read(GroupContext& context, const TopicIdPartition& partition,
                        std::int32_t leader_epoch, const LogEpochs& log);

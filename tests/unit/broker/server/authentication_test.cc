@@ -53,8 +53,11 @@ void forge(ClusterWorld& cluster, bool with_key, std::int32_t id, raft::Term ter
            const raft::MessageBody& body) {
   const raft::Message message{replica_key(99, Uuid::of(9, 9)),
                               cluster.broker(id).quorum().core().self(), term, body};
-  const std::vector<Slice> frame =
-      quorum::message_frame({cluster.broker(id).cluster_id(), message});
+  const std::vector<Slice> frame = quorum::message_frame(
+      {.cluster_id = cluster.broker(id).cluster_id(),
+       .message = message,
+       .history = cluster.broker(id).quorum().core().history(),
+       .process = raft::Process{raft::Incarnation::of(9, 9), "", "", {}, {}}});
   cluster.as_client([&](Env& env) {
     const std::unique_ptr<Stream> stream =
         with_key ? ClusterWorld::connect_as_member(env, id, ClusterWorld::controller_address)

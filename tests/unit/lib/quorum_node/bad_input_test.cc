@@ -1,4 +1,4 @@
-// Tests a quorum node against invalid settings, damaged files, and hostile or older peers.
+// Tests a quorum node against invalid settings, damaged files, and hostile peers.
 #include "catch2.h"
 #include "cluster.h"
 #include "quorum/node/proposer.h"
@@ -71,9 +71,11 @@ struct SoleVoter {
     return stream;
   }
   Slice frame(raft::MessageBody body, const raft::ReplicaKey& from = mock_key,
-              const std::string& cluster = "test", std::optional<raft::Process> process = {}) {
+              const std::string& cluster = "test",
+              std::optional<raft::Process> process = mock_process) {
     const raft::Message message{from, config.self, node->core().term(), std::move(body)};
-    return concatenate(message_frame({cluster, message, "", {}, std::move(process)}));
+    return concatenate(
+        message_frame({cluster, message, "", node->core().history(), std::move(process)}));
   }
   Slice command(std::string_view text) { return frame(raft::Forward{true, Slice::copy_of(text)}); }
   bool applies(const std::vector<Slice>& frames) {
@@ -196,23 +198,25 @@ TEST_CASE("quorum input: an address is valid only if the right node of this clus
     CHECK(check(mock_key, "test", mock_process));
     CHECK(check(mock_key, "another", mock_process).error() == Errc::invalid_argument);
     CHECK(check(voter.config.self, "test", mock_process).error() == Errc::invalid_argument);
-    CHECK(check(mock_key).error() == Errc::invalid_argument);
+    CHECK(check(mock_key, "test", std::nullopt).error() == Errc::invalid_argument);
   });
 }
 
-TEST_CASE("quorum input: an older peer need not answer inquiries or report findings") {
+TEST_CASE("quorum input: a peer that does not show its process or its history gets no link") {
   with_sole_voter([](SoleVoter& voter) {
+    voter.config.accepts_forwards = true;
     voter.start();
-    const Endpoint silent = voter.answering({});
-    CHECK(!voter.node->check_address(mock_key, silent));
-    const raft::Position last = voter.node->core().log().last();
-    const auto link = voter.send({voter.frame(raft::Observe{last}),
-                                  voter.frame(raft::AppendAccepted{last.index, last.index})});
-    CHECK(voter.node->running_nodes().contains(mock_key.node));
-    CHECK(voter.node->findings().empty());
-    CHECK(voter.node->check_address(mock_key, silent));
-    CHECK(voter.node->check_address(mock_key, {"n1", 1}).error() == Errc::connection_refused);
-    CHECK(voter.node->move_voter({mock_key, "n1:1"}).rejection == raft::Rejection::not_a_voter);
+    const raft::Forward command{true, Slice::copy_of("good")};
+    const raft::Message message{mock_key, voter.config.self, voter.node->core().term(), command};
+    const Slice without_history =
+        concatenate(message_frame({"test", message, "", {}, mock_process}));
+    const Slice without_process = voter.frame(command, mock_key, "test", std::nullopt);
+    const Slice first = voter.frame(raft::Introduction{});
+
+    CHECK(!voter.applies({without_process}));
+    CHECK(!voter.applies({without_history}));
+    CHECK(!voter.applies({first, without_history}));
+    CHECK(voter.applies({first, without_process}));
   });
 }
 
@@ -295,7 +299,9 @@ TEST_CASE("quorum input: a refusal names the host of a process that has no liste
   cluster.call(0, [&](Env& env, Node& node) {
     const auto stream = env.network.connect(*node.config().listener, no_deadline).value();
     const raft::Message claim{cluster.machine(1).key, node.config().self, {}, raft::Observe{}};
-    REQUIRE(write_all(*stream, message_frame({"test", claim, "", {}, mock_process}), no_deadline));
+    REQUIRE(write_all(*stream,
+                      message_frame({"test", claim, "", node.core().history(), mock_process}),
+                      no_deadline));
     const auto answer = decode_message(FrameReader(*stream, 1 << 20).next().value()).value();
     CHECK(std::get<raft::Introduction>(answer.message.body).refusal ==
           "the process at " + stream->peer().host + " has the id of node 2, which already runs");

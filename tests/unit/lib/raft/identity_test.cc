@@ -157,7 +157,7 @@ TEST_CASE("identity: the leader writes only confirmed addresses into the log") {
   using Addresses = std::vector<std::string>;
   const VoterSet voters({{key_of(1), "old:1"}, {key_of(2), "old:2"}, {key_of(3), "old:3"}});
   std::map<NodeId, std::string> settings{{NodeId(1), "new:1"}, {NodeId(2), "new:2"}};
-  const auto written = [&](const Process& leader, const std::optional<Process>& second) {
+  const auto written = [&](const Process& leader, const Process& second) {
     return addresses_in(with_confirmed_addresses(
         voters, NodeId(1), {{NodeId(1), leader}, {NodeId(2), second}}, settings));
   };
@@ -172,7 +172,6 @@ TEST_CASE("identity: the leader writes only confirmed addresses into the log") {
         Addresses{"old:1", "new:2", "old:3"});
 
   CHECK(written(moved, process_at("", Location::unknown)) == addresses_in(voters));
-  CHECK(written(moved, std::nullopt) == addresses_in(voters));
   CHECK(written(at_home, process_at("other:2", Location::moved)) == addresses_in(voters));
 }
 
