@@ -1,12 +1,9 @@
-"""A cluster without coordinators is upgraded node by node while a producer writes. Then it has
-groups and transactions.
-
-The cluster begins with metadata.version.max=1. FAULTLINE_PREVIOUS names an older program to begin
-with. The second test does the same from level 3, which has no share groups.
+"""A cluster that metadata.version.max=1 holds back is restarted node by node without that setting,
+while a producer writes. Then it has groups and transactions. The second test does the same from
+level 3, which has no share groups. tests/compatibility upgrades the program of the release.
 """
 
 import json
-import os
 import pathlib
 import subprocess
 import threading
@@ -20,13 +17,11 @@ from scraping import Scrape, eventually
 from support.program import FAULTLINE, faultline
 
 
-def older_cluster(level=1):
-    previous = os.environ.get("FAULTLINE_PREVIOUS", FAULTLINE)
-    return Cluster(3, f"metadata.version.max={level}", program=previous)
+def held_cluster(level=1):
+    return Cluster(3, f"metadata.version.max={level}")
 
 
-def install_new_program(cluster):
-    cluster.program = FAULTLINE
+def remove_the_limit(cluster):
     state = pathlib.Path(cluster.directory, "cluster.json")
     state.write_text(
         json.dumps(
@@ -56,13 +51,13 @@ def write_until(stop, address, sent):
 
 class Upgrade(unittest.TestCase):
     def test_no_record_is_lost_and_the_new_features_come_with_the_last_node(self):
-        with older_cluster() as cluster:
+        with held_cluster() as cluster:
             address, stop, sent = cluster.address, threading.Event(), []
             self.assertTrue(create(address, "orders", "min.insync.replicas=2"))
             writer = threading.Thread(target=write_until, args=(stop, address, sent))
             self.addCleanup(stop.set)
             writer.start()
-            install_new_program(cluster)
+            remove_the_limit(cluster)
             for node in "123":
                 self.assertFalse(create(address, "table", "cleanup.policy=compact"))
                 cluster.run("restart", node)
@@ -99,7 +94,7 @@ class Upgrade(unittest.TestCase):
 
 @pytest.mark.nightly
 def test_share_groups_come_with_the_last_node_and_their_state_survives_restarts():
-    with older_cluster(3) as cluster:
+    with held_cluster(3) as cluster:
         address = cluster.address
 
         def call(line, **options):
@@ -116,7 +111,7 @@ def test_share_groups_come_with_the_last_node_and_their_state_survives_restarts(
         call("config set group workers share.auto.offset.reset=earliest")
         assert call(read).stdout == "a\n"
 
-        install_new_program(cluster)
+        remove_the_limit(cluster)
         for node in "123":
             assert "unsupported" in call(work, status=None).stderr.lower()
             cluster.run("restart", node)

@@ -1,10 +1,6 @@
-"""The `server.N` lines of an ensemble without reconfig are changed by rolling restarts.
-
-FAULTLINE_PREVIOUS names an older program, from which the last test upgrades.
-"""
+"""The `server.N` lines of an ensemble without reconfig are changed by rolling restarts."""
 
 import json
-import os
 import socket
 import subprocess
 
@@ -14,7 +10,6 @@ from bench.versus.clusters import wait_for
 from support.program import FAULTLINE
 from zookeeper import wire
 from zookeeper.case import TIMEOUT, Case
-from zookeeper.ensemble import faultline_command
 
 pytestmark = pytest.mark.ci
 
@@ -24,8 +19,8 @@ SHORT_TICK = "tickTime=1000"
 
 
 class Members(Case):
-    def found(self, members, nodes=(1, 2, 3, 4, 5), program=FAULTLINE):
-        self.prepare(SHORT_TICK, nodes=nodes).command = faultline_command(program)
+    def found(self, members, nodes=(1, 2, 3, 4, 5)):
+        self.prepare(SHORT_TICK, nodes=nodes)
         for node in members:
             self.ensemble.configure(node, members)
         self.ensemble.start(members)
@@ -130,10 +125,9 @@ class Members(Case):
         self.await_problem((1, 2, 3), "unusable_settings")
         self.assertNotIn("Zq81", wire.four_letters(self.ensemble.addresses[2], "srvr"))
 
-    def test_an_ensemble_is_upgraded_and_then_grows(self):
+    def test_an_ensemble_is_restarted_and_then_grows(self):
         three, four = (1, 2, 3), (1, 2, 3, 4)
-        self.found(three, four, os.environ.get("FAULTLINE_PREVIOUS", FAULTLINE))
-        self.ensemble.command = faultline_command(FAULTLINE)
+        self.found(three, four)
         for node in three:
             self.succeed(self.session(node), wire.create(f"/{node}", b"kept"))
             self.restart(node, three)

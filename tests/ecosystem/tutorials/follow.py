@@ -34,12 +34,15 @@ def entry_for(step, table, default=None):
     return next((value for text, value in table.items() if step.mentions(text)), default)
 
 
-def complaint_about(step, page, terminal):
+def complaint_about(step, page, terminal, compares_text):
     """Runs the step. Returns how its result contradicts the page, or None."""
     status = terminal.run(entry_for(step, page.typed_as, "{}").replace("{}", step.command))
     fails = any(map(FAILING_VERDICT.search, step.verdict())) or any(map(step.mentions, page.fail))
     if status != int(fails):
         return f"`{step.command}` ended with {status}, and not with {int(fails)}"
+
+    if not compares_text:
+        return None
 
     required, varying = step.shown, page.varying
     if SIMULATION.match(step.command):
@@ -53,19 +56,20 @@ def complaint_about(step, page, terminal):
     return None
 
 
-def follow(page, program, folder):
-    steps = list(steps_of((ROOT / page.path).read_text()))
+def follow(page, program, folder, root=ROOT):
+    """Another `root` has the files of a release. Its pages promise statuses, and no wording."""
+    steps = list(steps_of((root / page.path).read_text()))
     expect(steps, f"{page.path} has no commands")
     for text in (*page.skipped, *page.typed_as, *page.fail):
         is_used = any(step.mentions(text) for step in steps)
         expect(is_used, f"{page.path} no longer has '{text}': correct tutorials/pages.py")
 
     complaints, skipped, differing = [], [], 0
-    with contextlib.closing(Terminal(program, folder, page.downloads)) as terminal:
+    with contextlib.closing(Terminal(program, folder, page.downloads, root)) as terminal:
         for step in steps:
             if reason := entry_for(step, page.skipped):
                 skipped.append(f"skipped `{step.command}`: {reason}")
-            elif complaint := complaint_about(step, page, terminal):
+            elif complaint := complaint_about(step, page, terminal, root == ROOT):
                 complaints.append(complaint)
             else:
                 for line in missing_lines(step.shown, terminal.output(), page.varying):

@@ -26,12 +26,12 @@ exec faultline "$@"
 """
 
 
-def copy_tree(clone, program):
-    tracked = subprocess.check_output(["git", "ls-files", "-z"], cwd=ROOT, text=True)
+def copy_tree(root, clone, program):
+    tracked = subprocess.check_output(["git", "ls-files", "-z"], cwd=root, text=True)
     for name in tracked.split("\0"):
-        if (ROOT / name).is_file():
+        if (root / name).is_file():
             (clone / name).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy(ROOT / name, clone / name)
+            shutil.copy(root / name, clone / name)
 
     (clone / "dev").write_text(DEV)
     (clone / "tmp").mkdir()
@@ -40,12 +40,12 @@ def copy_tree(clone, program):
 
 
 class Terminal:
-    def __init__(self, program, folder, downloads):
+    def __init__(self, program, folder, downloads, root=ROOT):
         """Unless the page `downloads`, it gets a network of its own, where all ports are free."""
         self.clone, self.transcript = folder / "clone", folder / "transcript.txt"
         self._status = folder / "status"
         self._output_start = 0
-        copy_tree(self.clone, program)
+        copy_tree(root, self.clone, program)
 
         unshare = ["unshare", "--pid", "--kill-child", "--mount-proc"]
         unshare += ["--map-root-user"] if os.geteuid() else []

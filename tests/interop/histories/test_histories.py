@@ -1,14 +1,10 @@
 """Tests two histories in one cluster or ensemble, the recovery from one survivor, and backups:
 docs/broker/histories.md.
-
-FAULTLINE_PREVIOUS names an older program. With it, each test begins with that program's data and a
-rolling upgrade.
 """
 
 import contextlib
 import functools
 import json
-import os
 import pathlib
 import shutil
 import struct
@@ -37,16 +33,12 @@ class Histories:
     never to become ready."""
 
     def setUp(self):
-        cluster = Cluster(3, program=os.environ.get("FAULTLINE_PREVIOUS", FAULTLINE))
+        cluster = Cluster(3)
         self.addCleanup(cluster.__exit__)
         cluster.run("up", *self.UP)
         self.home = pathlib.Path(cluster.directory)
         self.nodes = {node["node"]: node for node in cluster.status["nodes"]}
         self.write("first")
-        if cluster.program != FAULTLINE:
-            cluster.program = FAULTLINE
-            for node in NODES:
-                cluster.run("restart", str(node))
         self.prepare()
         cluster.run("down")
         self.processes = {}

@@ -1,12 +1,8 @@
 """Tests a rehearsal of a restore, copies of a node, and moves to new addresses with real servers:
 docs/broker/addresses.md.
-
-FAULTLINE_PREVIOUS names an older program. With it, the directories and the backup are that
-program's.
 """
 
 import json
-import os
 import pathlib
 import re
 import shutil
@@ -132,7 +128,7 @@ class Site:
 
 class Identities:
     def setUp(self):
-        cluster = Cluster(3, program=os.environ.get("FAULTLINE_PREVIOUS", FAULTLINE))
+        cluster = Cluster(3)
         self.addCleanup(cluster.__exit__)
         cluster.run("up", *self.UP)
         nodes = {str(node["node"]): node for node in cluster.status["nodes"]}
