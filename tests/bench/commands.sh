@@ -20,7 +20,7 @@ usage: ./dev bench NAME [OPTIONS]
   bench releases [TICKET...]      which published bugs of Apache Kafka a hunt finds in its releases
                                   (hours); the next call resumes
   bench shrink [NAME...] [--json] shrink a failure of each known bug, beside a scenario that was
-                                  written by hand
+                                  written for that bug
   bench versus [--alone] [--json] the last part of `bench cluster`: failover and costs, beside
                                   Apache Kafka or alone
   bench coordinators [--alone]    groups, offsets, transactions and compaction, beside Apache Kafka

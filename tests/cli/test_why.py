@@ -93,11 +93,11 @@ fault = [{ at = "100ms", kind = "power_loss", node = "all brokers", restart_afte
 
 
 def wrong_with_chain_of(bug):
-    seed = failing_seed(FAULTLINE, bug.by_hand(), bug.rule, most=300)
+    seed = failing_seed(FAULTLINE, bug.written(), bug.rule, most=300)
     if seed is None:
-        return f"{bug.name}: its scenario in bench/shrink/by_hand.toml does not fail"
+        return f"{bug.name}: its scenario in bench/shrink/written.toml does not fail"
     chain = ask(
-        FAULTLINE, "why", *bug.by_hand(), "--seed", seed, "--rule", bug.rule, "--budget", "0s"
+        FAULTLINE, "why", *bug.written(), "--seed", seed, "--rule", bug.rule, "--budget", "0s"
     )["explanation"]["chain"]
     told = "; ".join(link["text"] for link in chain[:-1])
     return (

@@ -2,7 +2,7 @@
 without a mutant sorts them, and a sample is tried. tests/mutation/README.md has the method.
 
 Results are saved, so the same command goes on where the last call ended.
-`./dev mutants written` tries the mutants that were written by hand.
+`./dev mutants written` tries the individually written mutants.
 """
 
 import argparse

@@ -1,5 +1,5 @@
-"""Shrinks a failure of each known bug, and compares the result with the scenario that was written
-for that bug by hand."""
+"""Shrinks a failure of each known bug, and compares the result with the minimal scenario that
+was written for that bug."""
 
 import argparse
 import json
@@ -7,7 +7,7 @@ import tempfile
 
 from known_bugs import all_known_bugs, ask, failing_seed
 
-MOST_TIMES_BY_HAND = 1.5
+MOST_TIMES_WRITTEN = 1.5
 MOST_SECONDS = 60
 COLUMNS = {
     "bug": "<34",
@@ -15,7 +15,7 @@ COLUMNS = {
     "seed": ">4",
     "faults": ">6",
     "shrunk": ">6",
-    "by_hand": ">7",
+    "written": ">7",
     "runs": ">6",
     "seconds": ">7",
     "goal": "",
@@ -46,11 +46,11 @@ def measure(program, bug, limit):
         "runs": shrunk["runs"],
         "seconds": round(shrunk["wall_seconds"], 1),
     }
-    if bug.faults is None or failing_seed(program, bug.by_hand(), bug.rule) is None:
-        return row | {"goal": "MISSED: no scenario by hand fails"}
-    met = row["shrunk"] <= MOST_TIMES_BY_HAND * len(bug.faults) and row["seconds"] < MOST_SECONDS
+    if bug.faults is None or failing_seed(program, bug.written(), bug.rule) is None:
+        return row | {"goal": "MISSED: no written scenario fails"}
+    met = row["shrunk"] <= MOST_TIMES_WRITTEN * len(bug.faults) and row["seconds"] < MOST_SECONDS
     return row | {
-        "by_hand": len(bug.faults),
+        "written": len(bug.faults),
         "goal": ("met" if met else "MISSED") + ("" if shrunk["minimal"] else " (stopped)"),
     }
 
@@ -83,7 +83,7 @@ def main():
     if options.json:
         return print(json.dumps(list(rows), indent=2))
     print(
-        f"goal: at most {MOST_TIMES_BY_HAND} times the faults of the scenario by hand, in under "
+        f"goal: at most {MOST_TIMES_WRITTEN} times the faults of the written scenario, in under "
         f"{MOST_SECONDS} s\n"
     )
     print_row({key: key.replace("_", " ") for key in COLUMNS})

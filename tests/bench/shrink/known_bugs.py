@@ -1,4 +1,4 @@
-"""Loads the scenarios of the known bugs with their hand-written faults, and searches for a seed
+"""Loads the scenarios of the known bugs with their written faults, and searches for a seed
 that fails."""
 
 import dataclasses
@@ -16,11 +16,11 @@ class KnownBug:
     name: str
     file: str
     rule: str
-    faults: list | None  # by hand; None if there is no such scenario
+    faults: list | None  # as written; None if there is no such scenario
     settings: list
 
-    def by_hand(self):
-        """The arguments of `run`, `shrink` and `why` for the scenario that was written by hand."""
+    def written(self):
+        """The arguments of `run`, `shrink` and `why` for the written scenario."""
         tables = (
             "{" + ", ".join(f"{key} = {json.dumps(value)}" for key, value in fault.items()) + "}"
             for fault in self.faults
@@ -30,9 +30,9 @@ class KnownBug:
 
 
 def all_known_bugs():
-    by_hand = tomllib.loads((HERE / "by_hand.toml").read_text())
+    written = tomllib.loads((HERE / "written.toml").read_text())
     for file in sorted(KNOWN_BUGS.glob("*.toml")):
-        entry = by_hand.get(file.stem, {})
+        entry = written.get(file.stem, {})
         rule = entry.get("rule") or tomllib.loads(file.read_text())["expect"]["finding"]
         yield KnownBug(file.stem, str(file), rule, entry.get("faults"), entry.get("set", []))
 
