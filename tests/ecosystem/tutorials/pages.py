@@ -14,6 +14,7 @@ class Page:
     fail: tuple = ()  # These steps end with status 1, although the page shows no verdict.
     varying: tuple = ()  # Regular expressions for output that differs from run to run.
     downloads: bool = False
+    exact: bool = False  # A simulation must print each line that is shown, with its numbers.
 
 
 def in_service(name):
@@ -24,10 +25,7 @@ COMPILES = "it compiles"
 INSTALLED = "`./dev ecosystem` installs these packages"
 
 # tests/cli/test_readme.py follows this page with each change.
-README = Page(
-    "README.md",
-    skipped={"./dev test": COMPILES, "kafka/hunt": "`servers-kafka-releases` runs that script"},
-)
+README = Page("README.md", skipped={"./dev test": COMPILES}, exact=True)
 
 PAGES = {
     "quick-start": Page(
