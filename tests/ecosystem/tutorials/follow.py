@@ -3,6 +3,7 @@
 A command must end with the status of the verdict that the page shows, and print each line shown.
 The details of a simulation change with the code, the client libraries and the machine's speed. So
 only the words of its verdict must be the same, and the transcript names the lines that differ.
+A page that is `exact` has no such exception.
 """
 
 import contextlib
@@ -42,7 +43,7 @@ def complaint_about(step, page, terminal):
         return f"`{step.command}` ended with {status}, and not with {int(fails)}"
 
     required, varying = step.shown, page.varying
-    if SIMULATION.match(step.command):
+    if SIMULATION.match(step.command) and not page.exact:
         required, varying = step.verdict(), (r"\d+",)
 
     deadline = time.monotonic() + BACKGROUND_SECONDS
