@@ -123,7 +123,7 @@ def edit():
         shutil.rmtree(EDIT, ignore_errors=True)
         shutil.copytree(scratch, EDIT)
     for rejected in sorted(EDIT.rglob("*.rej")):
-        print(f"to be planted by hand: {rejected.relative_to(ROOT)}")
+        print(f"does not apply: {rejected.relative_to(ROOT)}")
     print(f"edit the sources in {EDIT.relative_to(ROOT)}/, then run: ./dev mutants refresh")
 
 
