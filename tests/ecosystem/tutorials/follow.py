@@ -3,6 +3,7 @@
 A command must end with the status of the verdict that the page shows, and print each line shown.
 The details of a simulation change with the code, the client libraries and the machine's speed. So
 only the words of its verdict must be the same, and the transcript names the lines that differ.
+A page that is `exact` has no such exception.
 """
 
 import contextlib
@@ -45,7 +46,7 @@ def complaint_about(step, page, terminal, compares_text):
         return None
 
     required, varying = step.shown, page.varying
-    if SIMULATION.match(step.command):
+    if SIMULATION.match(step.command) and not page.exact:
         required, varying = step.verdict(), (r"\d+",)
 
     deadline = time.monotonic() + BACKGROUND_SECONDS
