@@ -28,8 +28,9 @@ ClientResult<> log_in_by_scram(const Env& env, const ClientSecurity& security,
                                const SendToken& send) {
   const auto salted = [&](std::string_view salt, std::int32_t iterations) {
     if (security.salted.salt != salt || security.salted.iterations != iterations)
-      security.salted = {std::string(salt), iterations,
-                         salt_password(security.mechanism, security.password, salt, iterations)};
+      security.salted = {
+          std::string(salt), iterations,
+          salt_password(security.mechanism, security.password.reveal(), salt, iterations)};
     return security.salted.bytes;
   };
 
@@ -49,7 +50,7 @@ Result<std::string> get_bearer_token(const Env& env, const ClientSecurity& secur
     const std::string file = TRY(web::read_url(env, security.token_url, deadline));
     return std::string(without_blanks(std::string_view(file).substr(0, file.find('\n'))));
   }
-  web::Form form{"Basic " + sasl::to_base64(security.user + ":" + security.password),
+  web::Form form{"Basic " + sasl::to_base64(security.user + ":" + security.password.reveal()),
                  "grant_type=client_credentials"};
   if (!security.token_scope.empty())
     form.fields += "&scope=" + web::form_encoded(security.token_scope);
@@ -99,7 +100,7 @@ ClientResult<> Connection::log_in(Time deadline) {
   if (is_scram(security.mechanism)) return log_in_by_scram(core_->env, security, send);
   if (security.mechanism == sasl::Mechanism::oauthbearer)
     return log_in_by_token(core_->env, security, send, deadline);
-  TRY(send(sasl::plain_token(security.user, security.password)));
+  TRY(send(sasl::plain_token(security.user, security.password.reveal())));
   return {};
 }
 

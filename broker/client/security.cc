@@ -28,11 +28,13 @@ Result<> read_login(Properties properties, ClientSecurity& security) {
   }
   security.mechanism = *mechanism;
 
-  if (const std::string jaas = first_of(properties, {"sasl.jaas.config"}); !jaas.empty())
-    properties.merge(TRY(sasl::parse_jaas(jaas)));
+  if (const Secret jaas(first_of(properties, {"sasl.jaas.config"})); !jaas.empty()) {
+    for (const auto& [option, value] : TRY(sasl::parse_jaas(jaas)))
+      properties.try_emplace(option, value.reveal());
+  }
   if (*mechanism != sasl::Mechanism::oauthbearer) {
     security.user = first_of(properties, {"sasl.username", "username"});
-    security.password = first_of(properties, {"sasl.password", "password"});
+    security.password = Secret(first_of(properties, {"sasl.password", "password"}));
     if (!security.user.empty() && !security.password.empty()) return {};
     return Error(Errc::invalid_argument,
                  name +
@@ -42,8 +44,9 @@ Result<> read_login(Properties properties, ClientSecurity& security) {
 
   security.user = first_of(properties, {"sasl.oauthbearer.client.credentials.client.id",
                                         "sasl.oauthbearer.client.id", "clientId"});
-  security.password = first_of(properties, {"sasl.oauthbearer.client.credentials.client.secret",
-                                            "sasl.oauthbearer.client.secret", "clientSecret"});
+  security.password =
+      Secret(first_of(properties, {"sasl.oauthbearer.client.credentials.client.secret",
+                                   "sasl.oauthbearer.client.secret", "clientSecret"}));
   security.token_scope = first_of(properties, {"sasl.oauthbearer.scope", "scope"});
   security.token_url = first_of(properties, {"sasl.oauthbearer.token.endpoint.url"});
   if (security.token_url.empty())

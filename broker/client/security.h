@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "base/secret.h"
 #include "broker/protocol/security_protocol.h"
 #include "broker/security/sasl/mechanism.h"
 #include "tls/context.h"
@@ -21,8 +22,8 @@ using Properties = std::map<std::string, std::string, std::less<>>;
 struct ClientSecurity {
   protocol::SecurityProtocol protocol = protocol::SecurityProtocol::plaintext;
   sasl::Mechanism mechanism = sasl::Mechanism::plain;
-  std::string user;      // With OAUTHBEARER, this is the client id.
-  std::string password;  // With OAUTHBEARER, this is the client secret.
+  std::string user;  // With OAUTHBEARER, this is the client id.
+  Secret password;   // With OAUTHBEARER, this is the client secret.
   /// The URL of a file with the token, or of an authorization server (RFC 6749, section 4.4).
   std::string token_url;
   std::string token_scope;

@@ -6,7 +6,6 @@
 
 #include "broker/config/kafka_keys.h"
 #include "broker/config/listeners.h"
-#include "broker/config/retired_keys.h"
 #include "broker/config/startup/read_settings.h"
 #include "broker/config/value_text.h"
 
@@ -482,21 +481,49 @@ constexpr std::array topic_defaults{
 };
 
 /// Sets a topic default through its broker key, and converts the value to the topic key's unit.
-Result<> set_topic_default(BrokerConfig& config, const TopicDefaultKey& alias,
-                           std::string_view value) {
-  if (alias.scale == 1) {
-    Result<> set = topic_config_table().set(config.topic_defaults, alias.topic_key, value);
-    // Name the key that the user wrote.
-    if (!set)
-      return Error(Errc::invalid_argument, std::string(alias.broker_key) +
-                                               set.error().detail.substr(alias.topic_key.size()));
-    return {};
-  }
+Result<> set_topic_default(BrokerConfig& config, const TopicDefaultKey& alias, ValueText value) {
+  const ConfigTable<TopicConfig>& table = topic_config_table();
+  if (alias.scale == 1)
+    return table.set_as(config.topic_defaults, table.find(alias.topic_key), alias.broker_key,
+                        value);
 
   const std::int64_t units =
       TRY(config_detail::parse_integer(alias.broker_key, value, -1, INT64_MAX / alias.scale));
-  return topic_config_table().set(config.topic_defaults, alias.topic_key,
-                                  std::to_string(units < 0 ? -1 : units * alias.scale));
+  return table.set(config.topic_defaults, alias.topic_key,
+                   value.derived(std::to_string(units < 0 ? -1 : units * alias.scale)));
+}
+
+Result<> check_share_state(const BrokerConfig& config) {
+  constexpr std::int32_t automatic_replicas = 3;
+  const std::int32_t stated = config.offsets_topic_replication_factor;
+  const std::int32_t replicas = stated < 0 ? automatic_replicas : stated;
+  if (config.is_alone() || config.share_state_replication_factor <= replicas) return {};
+  return Error(Errc::invalid_argument,
+               "share.coordinator.state.topic.replication.factor is higher than "
+               "offsets.topic.replication.factor, but the state of share groups is in "
+               "__consumer_offsets: give both the same value");
+}
+
+/// A setting for a misspelt listener would leave the intended listener without it. One file may
+/// serve several nodes, so it is enough that the map of protocols has the name.
+Result<> check_listener_prefixes(const BrokerConfig& config) {
+  std::set<std::string> names{controller_listener_name(config)};
+  bool is_any_secured = false;
+  for (const ListenerConfig& listener : TRY(client_listeners(config))) {
+    names.insert(listener.name);
+    is_any_secured |= listener.security != protocol::SecurityProtocol::plaintext;
+  }
+  if (!is_any_secured) return {};
+  for (const std::string_view item : list_items(config.listener_security_protocol_map))
+    names.insert(in_capitals(without_blanks(item.substr(0, item.find(':')))));
+
+  for (const auto& [key, value] : config.security.values()) {
+    const std::string name = in_capitals(listener_of_key(key));
+    if (name.empty() || names.contains(name)) continue;
+    return Error(Errc::invalid_argument,
+                 key + ": neither listeners nor listener.security.protocol.map has " + name);
+  }
+  return {};
 }
 
 }  // namespace
@@ -512,13 +539,13 @@ std::optional<bool> broker_key_has_effect(std::string_view name) {
 }
 
 Result<> BrokerConfig::validate() const {
-  const Result<> checked = check_values();
-  if (checked) return {};
-  return startup::without_provided_value(*this, checked.error());
+  if (check_values()) return {};
+  return startup::error_without_provided_values(*this);
 }
 
 Result<> BrokerConfig::check_values() const {
-  if (has_broker_role()) TRY(client_listeners(*this));
+  if (has_broker_role()) TRY(check_listener_prefixes(*this));
+  TRY(check_share_state(*this));
   TRY(bootstrap_servers());
   TRY(metrics_endpoint());
   if (!is_alone() && has_controller_role()) TRY(controller_listen_endpoint());
@@ -613,53 +640,41 @@ Result<std::map<std::int32_t, Endpoint>> BrokerConfig::bootstrap_servers() const
   return servers;
 }
 
-Result<> set_broker_config(BrokerConfig& config, std::string_view key, std::string_view value) {
+Result<> set_broker_config(BrokerConfig& config, std::string_view key, ValueText value) {
   for (const TopicDefaultKey& alias : topic_defaults) {
     if (alias.broker_key == key) return set_topic_default(config, alias, value);
   }
   if (broker_table.find(key) != nullptr) return broker_table.set(config, key, value);
-
-  const std::vector<std::string_view> foreign = other_kafka_keys();
-  if (std::ranges::find(foreign, key) != foreign.end() || !meaning_of_retired_key(key).empty()) {
-    return Error(Errc::invalid_argument,
-                 std::string(key) + " is a setting of Kafka that has no effect here");
+  for (const AdoptedKey& adopted : adopted_keys()) {
+    if (adopted.name == key && adopted.apply != nullptr) return adopted.apply(config, key, value);
   }
 
-  std::vector<std::string_view> known = broker_table.names();
-  for (const TopicDefaultKey& alias : topic_defaults) known.push_back(alias.broker_key);
-  known.insert(known.end(), foreign.begin(), foreign.end());
-  return config_detail::unknown_key(key, known);
+  TRY(accepted_class(key, value.reveal()));
+  return Error(Errc::invalid_argument,
+               std::string(key) + " is a setting of Kafka that has no effect here");
 }
 
-Result<> set_property(BrokerConfig& config, std::string_view key, std::string_view value) {
-  TRY(refuse_protection(key, value));
-  if (find_security_key(key) != nullptr) return set_security_entry(config.security, key, value);
-  // The broker always selects replicas as this class of Kafka does (KIP-392).
-  if (key == "replica.selector.class" &&
-      value == "org.apache.kafka.common.replica.RackAwareReplicaSelector")
-    return {};
+Result<> set_property(BrokerConfig& config, std::string_view key, ValueText value) {
+  std::string text = normal_value(metadata::ConfigScope::broker, key, value.reveal());
+  const KeyClass known = TRY(accepted_class(key, text));
+  if (find_security_key(key) != nullptr)
+    return set_security_entry(config.security, key, value.derived(text));
 
   // The authorizers of ZooKeeper's era decide as the standard one does.
-  if (key == "authorizer.class.name" && (value == "kafka.security.authorizer.AclAuthorizer" ||
-                                         value == "kafka.security.auth.SimpleAclAuthorizer"))
-    value = standard_authorizer;
-  if (key == "zookeeper.connect" && !value.empty()) {
-    return Error(
-        Errc::invalid_argument,
-        "zookeeper.connect: only --container uses ZooKeeper, and without it each broker would be a "
-        "cluster of its own. Remove the key, and set controller.quorum.voters for several nodes");
-  }
-  if (const std::string_view meaning = meaning_of_retired_key(key); !meaning.empty()) {
-    config.warnings.push_back(std::string(key) + " has no effect here: " + std::string(meaning));
+  if (key == "authorizer.class.name" && (text == "kafka.security.authorizer.AclAuthorizer" ||
+                                         text == "kafka.security.auth.SimpleAclAuthorizer"))
+    text = standard_authorizer;
+
+  if (known.foreign == nullptr) {
+    TRY(set_broker_config(config, usual_key(without_listener_prefix(key)), value.derived(text)));
+  } else if (known.foreign->is_usual(text)) {
+    return {};
+  } else if (known.foreign->is_retired) {
+    config.warnings.push_back(std::string(key) +
+                              " has no effect here: " + std::string(known.reason));
     return {};
   }
-
-  const std::string_view name = usual_key(key);
-  const std::optional<bool> effect = broker_key_has_effect(name);
-  const bool is_foreign = !effect.has_value() &&
-                          std::ranges::count(other_kafka_keys(), without_listener_prefix(name)) > 0;
-  if (!is_foreign) TRY(set_broker_config(config, name, value));
-  if (!effect.value_or(false)) config.keys_without_effect.emplace(key);
+  if (known.effect == KeyEffect::harmless) config.keys_without_effect.emplace(key);
   return {};
 }
 

@@ -8,11 +8,13 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/cluster_key.h"
 #include "base/endpoint.h"
 #include "base/result.h"
+#include "base/secret.h"
 #include "base/time.h"
 #include "base/uuid.h"
 #include "broker/config/config_table.h"
@@ -179,6 +181,9 @@ struct BrokerConfig {
   std::int32_t group_share_max_size = 200;
   std::int32_t group_share_max_share_sessions = 2'000;
   std::int32_t share_coordinator_write_timeout_ms = 5'000;
+  /// What share.coordinator.state.topic.* ask of __consumer_offsets. See adopted_keys().
+  std::int32_t share_state_replication_factor = 1;
+  std::int32_t share_state_min_isr = 1;
   std::int64_t share_leader_max_bytes = 67'108'864;
   std::string errors_deadletterqueue_topic_name_prefix = "dlq.";
   bool errors_deadletterqueue_auto_create_topics_enable = false;
@@ -213,7 +218,10 @@ struct BrokerConfig {
   std::vector<FirstTopic>
       first_topics;  // The broker creates them at each start if they are absent.
   /// The passwords of the SCRAM users that a new cluster begins with, by name.
-  std::map<std::string, std::string> first_passwords;
+  std::map<std::string, Secret> first_passwords;
+  /// The settings in the metadata that ask for something that the broker does not do, as pairs of
+  /// the resource's name and the key. effective_broker_config() collects them.
+  std::set<std::pair<std::string, std::string>> stored_in_vain;
   // These settings have no effect. They are only checked and stored, because Kafka's administrators
   // change them on running brokers.
   std::int32_t background_threads = 10;
@@ -261,11 +269,11 @@ std::optional<bool> broker_key_has_effect(std::string_view name);
 
 /// Sets one broker key or topic default. Errors: invalid_argument, with a suggestion for an unknown
 /// key.
-Result<> set_broker_config(BrokerConfig& config, std::string_view key, std::string_view value);
+Result<> set_broker_config(BrokerConfig& config, std::string_view key, ValueText value);
 
-/// Like set_broker_config(), for a line of Kafka's server.properties. A Kafka key that has no
-/// meaning here is added to `keys_without_effect`.
-Result<> set_property(BrokerConfig& config, std::string_view key, std::string_view value);
+/// Like set_broker_config(), for a line of Kafka's server.properties. It takes any spelling
+/// of normal_value(). A key that is harmless without effect is added to `keys_without_effect`.
+Result<> set_property(BrokerConfig& config, std::string_view key, ValueText value);
 
 /// Reads a properties file: "key=value" lines, '#' and '!' comments. Errors: invalid_argument,
 /// with a line for each wrong key that starts with "FILE:LINE: ".

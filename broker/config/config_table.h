@@ -3,6 +3,7 @@
 // read the same table.
 #pragma once
 
+#include <concepts>
 #include <cstdint>
 #include <span>
 #include <string>
@@ -12,11 +13,36 @@
 #include <vector>
 
 #include "base/result.h"
+#include "base/secret.h"
 
 namespace faultline {
 
 /// A key and its value, as written in a properties file or sent by a client.
 using ConfigEntry = std::pair<std::string, std::string>;
+
+/// The value that a setting is given. An error may quote it, unless it was made from a Secret.
+class ValueText {
+ public:
+  template <std::convertible_to<std::string_view> Text>
+  ValueText(const Text& text) : text_(text) {}
+  ValueText(const Secret& secret) : text_(secret.reveal()), is_secret_(true) {}
+
+  /// Returns the value for a parser. Messages use quoted().
+  std::string_view reveal() const { return text_; }
+  /// Returns a value that was derived from this one, and so is as secret.
+  ValueText derived(std::string_view text) const {
+    ValueText other = *this;
+    other.text_ = text;
+    return other;
+  }
+  std::string quoted() const {
+    return is_secret_ ? "a value that is not shown" : "'" + std::string(text_) + "'";
+  }
+
+ private:
+  std::string_view text_;
+  bool is_secret_ = false;
+};
 
 /// The values are those of the Kafka protocol
 /// (org.apache.kafka.clients.admin.ConfigEntry.ConfigType).
@@ -39,7 +65,7 @@ struct ValueForm {
 template <class Config>
 struct ConfigKey {
   using Member = std::variant<bool Config::*, std::int32_t Config::*, std::int64_t Config::*,
-                              std::string Config::*>;
+                              std::string Config::*, Secret Config::*>;
 
   std::string_view name;
   Member member;
@@ -67,18 +93,19 @@ struct ConfigKey {
 
   ConfigType type() const {
     constexpr ConfigType of_member[] = {ConfigType::boolean, ConfigType::int32, ConfigType::int64,
-                                        ConfigType::string};
+                                        ConfigType::string, ConfigType::string};
     return form != nullptr ? form->type : of_member[member.index()];
   }
+  bool is_secret() const { return std::holds_alternative<Secret Config::*>(member); }
 };
 
 namespace config_detail {
-Result<bool> parse_bool(std::string_view key, std::string_view text);
-Result<std::int64_t> parse_integer(std::string_view key, std::string_view text, std::int64_t min,
+Result<bool> parse_bool(std::string_view key, ValueText given);
+Result<std::int64_t> parse_integer(std::string_view key, ValueText given, std::int64_t min,
                                    std::int64_t max);
-Result<std::string> parse_word(std::string_view key, std::string_view text,
+Result<std::string> parse_word(std::string_view key, ValueText given,
                                std::span<const std::string_view> allowed);
-Result<> check_form(std::string_view key, std::string_view text, const ValueForm& form);
+Result<> check_form(std::string_view key, ValueText given, const ValueForm& form);
 Error unknown_key(std::string_view key, std::span<const std::string_view> known);
 }  // namespace config_detail
 
@@ -106,9 +133,14 @@ class ConfigTable {
 
   /// Sets one member. Errors: invalid_argument, with the key, what was expected, and a suggestion
   /// for an unknown key.
-  Result<> set(Config& config, std::string_view name, std::string_view value) const {
+  Result<> set(Config& config, std::string_view name, ValueText value) const {
     const Key* key = find(name);
     if (key == nullptr) return config_detail::unknown_key(name, names());
+    return set_as(config, key, name, value);
+  }
+
+  /// Like set(), but an error calls the key `name`.
+  Result<> set_as(Config& config, const Key* key, std::string_view name, ValueText value) const {
     if (key->form != nullptr) TRY(config_detail::check_form(name, value, *key->form));
 
     if (auto* flag = std::get_if<bool Config::*>(&key->member)) {
@@ -120,6 +152,8 @@ class ConfigTable {
           static_cast<std::int32_t>(TRY(config_detail::parse_integer(name, value, low, high)));
     } else if (auto* wide = std::get_if<std::int64_t Config::*>(&key->member)) {
       config.** wide = TRY(config_detail::parse_integer(name, value, key->min, key->max));
+    } else if (auto* secret = std::get_if<Secret Config::*>(&key->member)) {
+      config.** secret = Secret(std::string(value.reveal()));
     } else {
       config.*std::get<std::string Config::*>(key->member) =
           TRY(config_detail::parse_word(name, value, key->allowed));
@@ -127,7 +161,7 @@ class ConfigTable {
     return {};
   }
 
-  /// Returns the current value as text.
+  /// Returns the current value as text, which is empty for a secret.
   std::string get(const Config& config, const Key& key) const {
     return std::visit(
         [&](auto member) -> std::string {
@@ -136,6 +170,8 @@ class ConfigTable {
             return value ? "true" : "false";
           } else if constexpr (std::is_same_v<std::decay_t<decltype(value)>, std::string>) {
             return value;
+          } else if constexpr (std::is_same_v<std::decay_t<decltype(value)>, Secret>) {
+            return {};
           } else {
             return std::to_string(value);
           }

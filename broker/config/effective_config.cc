@@ -1,5 +1,7 @@
 #include "broker/config/effective_config.h"
 
+#include "broker/config/stored_keys.h"
+
 namespace faultline {
 
 using metadata::ConfigScope;
@@ -12,6 +14,8 @@ BrokerConfig effective_broker_config(const BrokerConfig& config,
       // Errors are ignored. See effective_config.h.
       if (broker_key_has_effect(key).has_value())
         static_cast<void>(set_broker_config(effective, key, value));
+      else if (is_stored_in_vain(config, name, key, value))
+        effective.stored_in_vain.emplace(name, key);
     }
   }
   return effective;

@@ -29,6 +29,8 @@ protocol::CreateTopicsRequest::Topic internal_topic(const BrokerConfig& config,
   if (!offsets)
     topic.configs.push_back(
         {"min.insync.replicas", std::to_string(config.transaction_state_log_min_isr)});
+  if (offsets && config.share_state_min_isr > config.topic_defaults.min_insync_replicas)
+    topic.configs.push_back({"min.insync.replicas", std::to_string(config.share_state_min_isr)});
   return topic;
 }
 

@@ -1,234 +1,191 @@
 #include "broker/config/kafka_keys.h"
 
-#include <string>
+#include <algorithm>
+#include <array>
 
-#include "broker/config/broker_config.h"
-#include "broker/config/retired_keys.h"
+#include "base/suggest.h"
+#include "broker/config/group_config.h"
+#include "broker/config/startup/setting_list.h"
+#include "broker/config/unapplied_keys.h"
 #include "broker/config/value_text.h"
 
 namespace faultline {
 namespace {
 
-constexpr std::string_view kafka_key_list =
-    "add.partitions.to.txn.retry.backoff.max.ms, add.partitions.to.txn.retry.backoff.ms, "
-    "alter.config.policy.class.name,"
-    "alter.log.dirs.replication.quota.window.num, "
-    "alter.log.dirs.replication.quota.window.size.seconds,"
-    "client.quota.callback.class, config.providers, connection.failed.authentication.delay.ms, "
-    "connections.max.reauth.ms,"
-    "controlled.shutdown.enable, controller.quorum.append.linger.ms, "
-    "controller.quorum.auto.join.enable,"
-    "controller.quorum.election.backoff.max.ms, controller.quorum.election.timeout.ms,"
-    "controller.quorum.fetch.snapshot.max.bytes, controller.quorum.request.timeout.ms, "
-    "controller.quorum.retry.backoff.ms,"
-    "controller.socket.timeout.ms,"
-    "create.topic.policy.class.name, delegation.token.expiry.check.interval.ms, "
-    "delegation.token.expiry.time.ms,"
-    "delegation.token.max.lifetime.ms, delegation.token.secret.key, "
-    "delete.records.purgatory.purge.interval.requests,"
-    "early.start.listeners, "
-    "fetch.purgatory.purge.interval.requests, follower.fetch.last.tiered.offset.enable, "
-    "group.consumer.assignment.interval.ms,"
-    "group.consumer.max.assignment.interval.ms, group.consumer.max.heartbeat.interval.ms, "
-    "group.consumer.max.session.timeout.ms,"
-    "group.consumer.min.assignment.interval.ms, group.consumer.min.heartbeat.interval.ms, "
-    "group.consumer.min.session.timeout.ms,"
-    "group.coordinator.append.linger.ms, group.coordinator.background.threads, "
-    "group.coordinator.cached.buffer.max.bytes,"
-    "group.coordinator.rebalance.protocols, group.coordinator.threads, "
-    "group.share.assignors, "
-    "group.streams.assignment.interval.ms,"
-    "group.streams.assignors, group.streams.heartbeat.interval.ms, "
-    "group.streams.initial.rebalance.delay.ms,"
-    "group.streams.max.assignment.interval.ms, group.streams.max.heartbeat.interval.ms, "
-    "group.streams.max.session.timeout.ms,"
-    "group.streams.max.size, group.streams.max.standby.replicas, "
-    "group.streams.min.assignment.interval.ms,"
-    "group.streams.min.heartbeat.interval.ms, group.streams.min.session.timeout.ms, "
-    "group.streams.num.standby.replicas,"
-    "group.streams.rack.aware.assignment.tags, group.streams.session.timeout.ms,"
-    "group.streams.topology.description.plugin.class, initial.broker.registration.timeout.ms,"
-    "kafka.metrics.polling.interval.secs, kafka.metrics.reporters, log.dir.failure.timeout.ms,"
-    "log.flush.offset.checkpoint.interval.ms, log.flush.scheduler.interval.ms, "
-    "log.flush.start.offset.checkpoint.interval.ms,"
-    "max.connections.per.ip.overrides, max.request.partition.size.limit, "
-    "metadata.log.max.snapshot.interval.ms,"
-    "metadata.log.segment.bytes,"
-    "metadata.log.segment.ms, metadata.max.idle.interval.ms, metadata.max.retention.bytes, "
-    "metadata.max.retention.ms,"
-    "metric.reporters, metrics.num.samples, metrics.recording.level, metrics.sample.window.ms,"
-    "num.replica.alter.log.dirs.threads, offsets.load.buffer.size, "
-    "offsets.topic.compression.codec, principal.builder.class,"
-    "producer.purgatory.purge.interval.requests, queued.max.requests,"
-    "remote.fetch.max.wait.ms, remote.list.offsets.request.timeout.ms, "
-    "remote.log.index.file.cache.total.size.bytes,"
-    "remote.log.manager.copier.thread.pool.size, remote.log.manager.copy.max.bytes.per.second,"
-    "remote.log.manager.copy.quota.window.num, remote.log.manager.copy.quota.window.size.seconds,"
-    "remote.log.manager.expiration.thread.pool.size, remote.log.manager.fetch.max.bytes.per.second,"
-    "remote.log.manager.fetch.quota.window.num, remote.log.manager.fetch.quota.window.size.seconds,"
-    "remote.log.manager.follower.thread.pool.size, remote.log.manager.task.interval.ms, "
-    "remote.log.manager.thread.pool.size,"
-    "remote.log.metadata.custom.metadata.max.bytes, remote.log.metadata.manager.class.name,"
-    "remote.log.metadata.manager.class.path, remote.log.metadata.manager.impl.prefix, "
-    "remote.log.metadata.manager.listener.name,"
-    "remote.log.reader.max.pending.tasks, remote.log.reader.threads, "
-    "remote.log.storage.manager.class.name,"
-    "remote.log.storage.manager.class.path, remote.log.storage.manager.impl.prefix, "
-    "remote.log.storage.system.enable,"
-    "replica.fetch.backoff.ms, replica.fetch.max.bytes, replica.fetch.min.bytes, "
-    "replica.high.watermark.checkpoint.interval.ms,"
-    "replica.selector.class, replica.socket.receive.buffer.bytes, replica.socket.timeout.ms, "
-    "replication.quota.window.num,"
-    "replication.quota.window.size.seconds, request.timeout.ms, "
-    "sasl.client.callback.handler.class, sasl.enabled.mechanisms,"
-    "sasl.jaas.config, sasl.kerberos.kinit.cmd, sasl.kerberos.min.time.before.relogin, "
-    "sasl.kerberos.principal.to.local.rules,"
-    "sasl.kerberos.service.name, sasl.kerberos.ticket.renew.jitter, "
-    "sasl.kerberos.ticket.renew.window.factor,"
-    "sasl.login.callback.handler.class, sasl.login.class, sasl.login.connect.timeout.ms, "
-    "sasl.login.read.timeout.ms,"
-    "sasl.login.refresh.buffer.seconds, sasl.login.refresh.min.period.seconds, "
-    "sasl.login.refresh.window.factor,"
-    "sasl.login.refresh.window.jitter, sasl.login.retry.backoff.max.ms, "
-    "sasl.login.retry.backoff.ms,"
-    "sasl.mechanism.controller.protocol, sasl.mechanism.inter.broker.protocol, "
-    "sasl.oauthbearer.allow.unverified.audience,"
-    "sasl.oauthbearer.allow.unverified.issuer, sasl.oauthbearer.assertion.algorithm, "
-    "sasl.oauthbearer.assertion.claim.aud,"
-    "sasl.oauthbearer.assertion.claim.exp.seconds, sasl.oauthbearer.assertion.claim.iss,"
-    "sasl.oauthbearer.assertion.claim.jti.include, sasl.oauthbearer.assertion.claim.nbf.seconds,"
-    "sasl.oauthbearer.assertion.claim.sub, sasl.oauthbearer.assertion.file, "
-    "sasl.oauthbearer.assertion.private.key.file,"
-    "sasl.oauthbearer.assertion.private.key.passphrase, sasl.oauthbearer.assertion.template.file,"
-    "sasl.oauthbearer.client.credentials.client.id, "
-    "sasl.oauthbearer.client.credentials.client.secret,"
-    "sasl.oauthbearer.clock.skew.seconds, sasl.oauthbearer.expected.audience, "
-    "sasl.oauthbearer.expected.issuer,"
-    "sasl.oauthbearer.jwks.endpoint.refresh.ms, "
-    "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms,"
-    "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms, sasl.oauthbearer.jwks.endpoint.url, "
-    "sasl.oauthbearer.jwt.retriever.class,"
-    "sasl.oauthbearer.jwt.validator.class, sasl.oauthbearer.scope, "
-    "sasl.oauthbearer.scope.claim.name,"
-    "sasl.oauthbearer.sub.claim.name, sasl.oauthbearer.token.endpoint.url, "
-    "sasl.server.callback.handler.class,"
-    "sasl.server.max.receive.size, security.providers, share.coordinator.append.linger.ms,"
-    "share.coordinator.cached.buffer.max.bytes, share.coordinator.load.buffer.size,"
-    "share.coordinator.snapshot.update.records.per.snapshot, "
-    "share.coordinator.state.topic.compression.codec,"
-    "share.coordinator.state.topic.min.isr, share.coordinator.state.topic.num.partitions,"
-    "share.coordinator.state.topic.replication.factor, "
-    "share.coordinator.state.topic.segment.bytes, share.coordinator.threads,"
-    "share.fetch.purgatory.purge.interval.requests, "
-    "socket.connection.setup.timeout.max.ms,"
-    "socket.connection.setup.timeout.ms, socket.listen.backlog.size, socket.receive.buffer.bytes, "
-    "socket.send.buffer.bytes,"
-    "ssl.allow.dn.changes, ssl.allow.san.changes, ssl.cipher.suites, ssl.client.auth, "
-    "ssl.enabled.protocols,"
-    "ssl.endpoint.identification.algorithm, ssl.engine.factory.class, ssl.key.password, "
-    "ssl.keymanager.algorithm,"
-    "ssl.keystore.certificate.chain, ssl.keystore.key, ssl.keystore.location, "
-    "ssl.keystore.password, ssl.keystore.type,"
-    "ssl.principal.mapping.rules, ssl.protocol, ssl.provider, ssl.secure.random.implementation, "
-    "ssl.trustmanager.algorithm,"
-    "ssl.truststore.certificates, ssl.truststore.location, ssl.truststore.password, "
-    "ssl.truststore.type, telemetry.max.bytes,"
-    "transaction.abort.timed.out.transaction.cleanup.interval.ms, "
-    "transaction.remove.expired.transaction.cleanup.interval.ms, "
-    "transaction.state.log.load.buffer.size,"
-    "transaction.two.phase.commit.enable, group.consumer.assignor.offload.enable, "
-    "group.share.assignor.offload.enable,"
-    "group.streams.assignor.offload.enable";
+using startup::is_listed;
 
-// The keys from the list above that Kafka can change at run time. Kafka accepts changes to
-// keystores and truststores only with a listener prefix.
-constexpr std::string_view dynamic_key_list =
-    "config.providers, "
-    "follower.fetch.last.tiered.offset.enable, "
-    "group.consumer.assignment.interval.ms,"
-    "group.consumer.assignor.offload.enable, group.coordinator.cached.buffer.max.bytes, "
-    "group.share.assignor.offload.enable, group.streams.assignment.interval.ms, "
-    "group.streams.assignor.offload.enable,"
-    "max.connections.per.ip.overrides, metric.reporters, principal.builder.class,"
-    "remote.fetch.max.wait.ms, remote.list.offsets.request.timeout.ms, "
-    "remote.log.index.file.cache.total.size.bytes,"
-    "remote.log.manager.copier.thread.pool.size, remote.log.manager.copy.max.bytes.per.second,"
-    "remote.log.manager.expiration.thread.pool.size, remote.log.manager.fetch.max.bytes.per.second,"
-    "remote.log.manager.follower.thread.pool.size, remote.log.reader.threads, "
-    "sasl.enabled.mechanisms, sasl.jaas.config,"
-    "sasl.kerberos.kinit.cmd, sasl.kerberos.min.time.before.relogin, "
-    "sasl.kerberos.principal.to.local.rules,"
-    "sasl.kerberos.service.name, sasl.kerberos.ticket.renew.jitter, "
-    "sasl.kerberos.ticket.renew.window.factor,"
-    "sasl.login.refresh.buffer.seconds, sasl.login.refresh.min.period.seconds, "
-    "sasl.login.refresh.window.factor,"
-    "sasl.login.refresh.window.jitter, sasl.mechanism.inter.broker.protocol, "
-    "share.coordinator.cached.buffer.max.bytes,"
-    "ssl.cipher.suites, ssl.client.auth, ssl.enabled.protocols, "
-    "ssl.endpoint.identification.algorithm,"
-    "ssl.engine.factory.class, ssl.keymanager.algorithm, ssl.protocol, ssl.provider, "
-    "ssl.secure.random.implementation,"
-    "ssl.trustmanager.algorithm";
-
-bool is_in_list(std::string_view list, std::string_view key) {
-  if (key.empty() || key.find_first_of(", ") != std::string_view::npos) return false;
-  for (std::size_t at = list.find(key); at != std::string_view::npos; at = list.find(key, at + 1)) {
-    const std::size_t end = at + key.size();
-    const bool starts_item = at == 0 || list[at - 1] == ',' || list[at - 1] == ' ';
-    const bool ends_item = end == list.size() || list[end] == ',';
-    if (starts_item && ends_item) return true;
-  }
-  return false;
+template <std::int32_t BrokerConfig::* member>
+Result<> set_replica_count(BrokerConfig& config, std::string_view name, ValueText value) {
+  config.*member =
+      static_cast<std::int32_t>(TRY(config_detail::parse_integer(name, value, 1, INT16_MAX)));
+  return {};
 }
 
-Error missing_protection(std::string_view key) {
-  return {
-      Errc::invalid_argument,
-      std::string(key) + ": this broker has no such protection; remove the key to run without it"};
+Result<> limit_flush_interval(BrokerConfig& config, std::string_view name, ValueText value) {
+  std::int64_t& flush_ms = config.topic_defaults.flush_ms;
+  flush_ms = std::min(flush_ms, TRY(config_detail::parse_integer(name, value, 0, INT64_MAX)));
+  return {};
+}
+
+constexpr std::array adopted_rows{
+    AdoptedKey{"broker.id", "Another name of node.id.", "node.id"},
+    AdoptedKey{"log.dir", "Another name of log.dirs.", "log.dirs"},
+    AdoptedKey{"controller.quorum.voters", "Another name of controller.quorum.bootstrap.servers.",
+               "controller.quorum.bootstrap.servers"},
+    AdoptedKey{"config.providers",
+               "The providers that replace placeholders in the settings of a start."},
+    AdoptedKey{"log.flush.scheduler.interval.ms",
+               "The default of log.flush.interval.ms.",
+               {},
+               limit_flush_interval},
+    AdoptedKey{"share.coordinator.state.topic.replication.factor",
+               "A broker does not start if offsets.topic.replication.factor is lower, because the "
+               "state of share groups is in __consumer_offsets.",
+               {},
+               set_replica_count<&BrokerConfig::share_state_replication_factor>},
+    AdoptedKey{"share.coordinator.state.topic.min.isr",
+               "The lowest min.insync.replicas of __consumer_offsets, when it is created.",
+               {},
+               set_replica_count<&BrokerConfig::share_state_min_isr>},
+};
+
+// The protections and promises among the broker's own keys.
+constexpr std::string_view guarding_keys =
+    "authorizer.class.name, allow.everyone.if.no.acl.found, listener.security.protocol.map, "
+    "max.connections, max.connections.per.ip, max.connection.creation.rate, min.insync.replicas, "
+    "default.replication.factor, offsets.topic.replication.factor, "
+    "transaction.state.log.replication.factor, transaction.state.log.min.isr";
+
+KeyClass class_of_row(const ForeignKeys& row) {
+  return {row.effect, row.reason, row.is_dynamic, &row};
+}
+
+template <class Config>
+KeyClass class_of_own(const ConfigKey<Config>& key, bool is_dynamic) {
+  if (key.has_effect) return {KeyEffect::applied, {}, is_dynamic};
+  return {KeyEffect::harmless, key.documentation, is_dynamic};
+}
+
+const ConfigKey<TopicConfig>* topic_key_of_default(std::string_view key) {
+  const std::span<const TopicDefaultKey> aliases = topic_default_keys();
+  const auto alias = std::ranges::find(aliases, key, &TopicDefaultKey::broker_key);
+  return alias == aliases.end() ? nullptr : topic_config_table().find(alias->topic_key);
+}
+
+/// The rest of a PEM text whose line ends lack their backslashes also reads as keys.
+bool may_be_base64(std::string_view key) { return !key.contains('.') && key != in_lower_case(key); }
+
+template <class Config>
+std::optional<ConfigType> type_of(const ConfigKey<Config>* key) {
+  return key == nullptr ? std::nullopt : std::optional(key->type());
+}
+
+/// Returns ConfigType::string for a key whose type is not known.
+ConfigType type_of_setting(metadata::ConfigScope scope, std::string_view key) {
+  std::optional<ConfigType> type;
+  if (scope == metadata::ConfigScope::topic) type = type_of(topic_config_table().find(key));
+  if (scope == metadata::ConfigScope::group) type = type_of(group_config_table().find(key));
+  if (scope == metadata::ConfigScope::broker) {
+    type = type_of(broker_config_table().find(usual_key(key)));
+    if (!type) type = type_of(topic_key_of_default(key));
+    if (!type) type = type_of(find_security_key(key));
+  }
+  return type.value_or(ConfigType::string);
 }
 
 }  // namespace
 
-std::vector<std::string_view> other_kafka_keys() { return list_items(kafka_key_list); }
-
-bool is_static_kafka_key(std::string_view key) {
-  if (key == "inter.broker.protocol.version") return true;  // DescribeConfigs reports it.
-  return is_in_list(kafka_key_list, key) && !is_in_list(dynamic_key_list, key);
-}
-
-bool may_be_secret(std::string_view key) {
-  return key == "sasl.jaas.config" || !is_in_list(dynamic_key_list, key);
-}
+std::span<const AdoptedKey> adopted_keys() { return adopted_rows; }
 
 std::string_view usual_key(std::string_view key) {
-  if (key == "broker.id") return "node.id";
-  if (key == "log.dir") return "log.dirs";
-  if (key == "controller.quorum.voters") return "controller.quorum.bootstrap.servers";
+  for (const AdoptedKey& row : adopted_rows) {
+    if (row.name == key && !row.usual_name.empty()) return row.usual_name;
+  }
   return key;
 }
 
-bool is_known_key(std::string_view key) {
-  return broker_key_has_effect(usual_key(key)).has_value() || find_security_key(key) != nullptr ||
-         is_in_list(kafka_key_list, without_listener_prefix(key)) ||
-         !meaning_of_retired_key(key).empty();
-}
+std::optional<KeyClass> class_of_broker_key(std::string_view key) {
+  if (const auto* own = broker_config_table().find(key)) return class_of_own(*own, own->is_dynamic);
+  if (const auto* of_topics = topic_key_of_default(key)) return class_of_own(*of_topics, true);
+  if (const auto* security = find_security_key(key))
+    return class_of_own(*security, is_store_of_listener(key));
+  if (std::ranges::count(adopted_rows, key, &AdoptedKey::name) > 0) return KeyClass{};
 
-Result<> refuse_security_plugin(std::string_view key, std::string_view value) {
-  if (value.empty() || value.starts_with("org.apache.kafka.common.security.")) return {};
-  for (const char* plugin : {"principal.builder.class", "sasl.server.callback.handler.class",
-                             "sasl.oauthbearer.jwt.validator.class", "ssl.engine.factory.class",
-                             "security.providers", "client.quota.callback.class"}) {
-    if (key.ends_with(plugin)) return missing_protection(key);
+  const std::string_view name = without_listener_prefix(key);
+  if (name != key && is_listed(unapplied_listener_keys().keys, name))
+    return class_of_row(unapplied_listener_keys());
+  if (name != key && name == "num.network.threads") return class_of_broker_key(name);
+  for (const ForeignKeys& row : unapplied_broker_keys()) {
+    if (row.keys.contains(name) && is_listed(row.keys, name)) return class_of_row(row);
   }
-  return {};
+  return std::nullopt;
 }
 
-Result<> refuse_protection(std::string_view key, std::string_view value) {
-  if (key.ends_with(".policy.class.name") && !value.empty()) return missing_protection(key);
-  const bool protects_zookeeper =
-      key == "zookeeper.set.acl" || key == "zookeeper.ssl.client.enable";
-  if (protects_zookeeper && plain_value(value) == "true") return missing_protection(key);
-  return {};
+std::vector<std::string_view> all_broker_keys() {
+  std::vector<std::string_view> names = broker_config_table().names();
+  for (const TopicDefaultKey& alias : topic_default_keys()) names.push_back(alias.broker_key);
+  for (const auto& key : security_settings_table().keys()) names.push_back(key.name);
+  for (const AdoptedKey& row : adopted_rows) names.push_back(row.name);
+  for (const ForeignKeys& row : unapplied_broker_keys()) {
+    for (const std::string_view name : list_items(row.keys)) names.push_back(name);
+  }
+  return names;
+}
+
+Result<KeyClass> accepted_class(std::string_view key, std::string_view value) {
+  const std::optional<KeyClass> known = class_of_broker_key(key);
+  if (!known && may_be_base64(key))
+    return Error(Errc::invalid_argument,
+                 "unknown configuration key. If this line continues a value, end the line before "
+                 "it with a backslash");
+  if (!known) return config_detail::unknown_key(key, all_broker_keys());
+  if (known->foreign != nullptr) TRY(known->foreign->check(key, value));
+  return *known;
+}
+
+bool resembles_protection(std::string_view key, std::string_view value) {
+  if (value.empty()) return false;
+  if (key.ends_with(".policy.class.name")) return true;
+
+  std::vector<std::string_view> protections = list_items(guarding_keys);
+  for (const auto& security : security_settings_table().keys())
+    protections.push_back(security.name);
+  std::vector<std::string_view> of_listeners{"ssl.client.auth"};
+  for (const ForeignKeys& row : unapplied_broker_keys()) {
+    if (row.effect != KeyEffect::refused || row.is_usual(value)) continue;
+    for (const std::string_view name : list_items(row.keys)) {
+      protections.push_back(name);
+      of_listeners.push_back(name);
+    }
+  }
+
+  constexpr std::size_t mistakes_max = 2;
+  const std::string_view name = without_listener_prefix(key);
+  const auto is_near = [&](std::string_view one) {
+    return name.size() <= one.size() + mistakes_max && edit_distance(name, one) <= mistakes_max;
+  };
+  const auto is_last_part = [&](std::string_view one) { return name != key && key.ends_with(one); };
+  return std::ranges::any_of(protections, is_near) ||
+         std::ranges::any_of(of_listeners, is_last_part);
+}
+
+std::string normal_value(metadata::ConfigScope scope, std::string_view key, std::string_view text) {
+  std::string value = startup::trimmed(text);
+  if (type_of_setting(scope, key) != ConfigType::string) return plain_value(value);
+  if (scope != metadata::ConfigScope::broker) return value;
+
+  const std::string_view name = usual_key(without_listener_prefix(key));
+  if (is_listed("ssl.client.auth, group.consumer.migration.policy", name))
+    return in_lower_case(value);
+  if (name == "group.consumer.assignors") {
+    value = startup::replaced(value, "org.apache.kafka.coordinator.group.assignor.", "");
+    value = in_lower_case(startup::replaced(value, "Assignor", ""));
+  }
+  const bool is_list = is_listed(
+      "process.roles, controller.quorum.bootstrap.servers, group.consumer.assignors, listeners, "
+      "advertised.listeners, listener.security.protocol.map, zookeeper.connect",
+      name);
+  return is_list ? list_with(startup::replaced(value, "\n", " "), "") : value;
 }
 
 }  // namespace faultline

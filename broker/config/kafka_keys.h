@@ -1,39 +1,57 @@
-// The keys of Kafka's server.properties that this broker does not use. The broker should accept a
-// file that was written for Kafka, but reject a misspelt key. To distinguish the two cases, it
-// needs the full list of Kafka's keys.
+// Classifies each key of a broker: it is applied, harmless without effect, or refused. A file, an
+// option, a variable, a request and a scenario all ask here. There is no default: a key that no
+// table has is unknown, and that is an error.
 #pragma once
 
+#include <optional>
+#include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/foreign_keys.h"
 #include "base/result.h"
+#include "broker/config/broker_config.h"
+#include "broker/metadata/records.h"
 
 namespace faultline {
 
-/// Returns the keys of Kafka 4.4 that have no meaning in this broker.
-std::vector<std::string_view> other_kafka_keys();
+struct KeyClass {
+  KeyEffect effect = KeyEffect::applied;
+  std::string_view reason = {};          // Why the key is not applied.
+  bool is_dynamic = false;               // A request may set the key.
+  const ForeignKeys* foreign = nullptr;  // The key's row, if it is in unapplied_keys.h.
+};
 
-/// Returns whether `key` is in other_kafka_keys() and Kafka refuses to change it on a running
-/// broker.
-bool is_static_kafka_key(std::string_view key);
+/// Returns nothing for an unknown key. `key` may have the prefix of a listener.
+std::optional<KeyClass> class_of_broker_key(std::string_view key);
+inline bool is_known_key(std::string_view key) { return class_of_broker_key(key).has_value(); }
 
-/// Returns whether the value of `key` must be hidden from clients, as in Kafka. Use it for keys
-/// that were set at run time but are not in this broker's table.
-bool may_be_secret(std::string_view key);
+/// Returns the name of each key that class_of_broker_key() knows, without prefixes.
+std::vector<std::string_view> all_broker_keys();
+
+/// Errors: invalid_argument, if `key` is unknown, or if it is refused with this value.
+Result<KeyClass> accepted_class(std::string_view key, std::string_view value);
+
+/// Returns whether the unknown `key` looks like an attempt to set a protection: it is one with two
+/// wrong letters at most or with a wrong prefix, or it names the class of a policy.
+bool resembles_protection(std::string_view key, std::string_view value);
+
+/// A key of Kafka that the broker applies by way of another setting.
+struct AdoptedKey {
+  std::string_view name;
+  std::string_view documentation;
+  std::string_view usual_name = {};  // This is set if the key is only another name.
+  Result<> (*apply)(BrokerConfig& config, std::string_view name, ValueText value) = nullptr;
+};
+std::span<const AdoptedKey> adopted_keys();
 
 /// Resolves an alias to the key that this broker uses, such as "broker.id" to "node.id". Returns
 /// any other key unchanged.
 std::string_view usual_key(std::string_view key);
 
-/// Returns whether `key` is a setting of this broker, or of some release of Kafka.
-bool is_known_key(std::string_view key);
-
-/// Fails with `invalid_argument` if the setting names a Java class of the user's that decides who a
-/// client is or what it may do.
-Result<> refuse_security_plugin(std::string_view key, std::string_view value);
-
-/// Fails with `invalid_argument` if the setting configures a policy class, or TLS or ACLs for
-/// ZooKeeper. A broker must not start without the protection that the operator requested.
-Result<> refuse_protection(std::string_view key, std::string_view value);
+/// Returns the spelling of `text` that the tables read. Like Kafka, it ignores blanks at the ends,
+/// a number's plus sign, and the case of booleans and of some words. Any other text is kept.
+std::string normal_value(metadata::ConfigScope scope, std::string_view key, std::string_view text);
 
 }  // namespace faultline

@@ -100,7 +100,36 @@ constexpr std::array security_keys{
 };
 constexpr ConfigTable<SecuritySettings> security_table{security_keys};
 
+bool is_read_by_mechanism(std::string_view name) {
+  return name == "sasl.jaas.config" || name == "connections.max.reauth.ms" ||
+         name.starts_with("sasl.oauthbearer.");
+}
+
+/// A module of the user's own may check logins in its own way. The error does not name the module,
+/// because a malformed entry may begin with a password.
+Result<> check_login_module(std::string_view key, std::string_view entry) {
+  const std::string_view module = entry.substr(0, entry.find_first_of(" \t\r\n"));
+  const bool is_of_kafka = module.starts_with("org.apache.kafka.common.security.") ||
+                           module == "com.sun.security.auth.module.Krb5LoginModule";
+  if (is_of_kafka || !module.contains('.')) return {};
+  return Error(Errc::invalid_argument,
+               std::string(key) +
+                   ": expected a login module of Kafka, such as "
+                   "org.apache.kafka.common.security.plain.PlainLoginModule, because this broker "
+                   "loads no Java classes");
+}
+
 }  // namespace
+
+SecurityEntries::SecurityEntries(std::initializer_list<ConfigEntry> entries) {
+  for (const auto& [key, value] : entries) set(key, Secret(value));
+}
+
+std::map<std::string, std::string, std::less<>> SecurityEntries::reveal() const {
+  std::map<std::string, std::string, std::less<>> texts;
+  for (const auto& [key, value] : values_) texts[key] = value.reveal();
+  return texts;
+}
 
 const ConfigTable<SecuritySettings>& security_settings_table() { return security_table; }
 
@@ -116,15 +145,25 @@ std::string_view without_listener_prefix(std::string_view key) {
   return key;
 }
 
-const SecurityKey* find_security_key(std::string_view key) {
-  return security_table.find(without_listener_prefix(key));
+std::string_view listener_of_key(std::string_view key) {
+  if (without_listener_prefix(key) == key) return {};
+  key.remove_prefix(listener_prefix.size());
+  return key.substr(0, key.find('.'));
 }
 
-Result<> set_security_entry(SecurityEntries& entries, std::string_view key,
-                            std::string_view value) {
+const SecurityKey* find_security_key(std::string_view key) {
+  const std::string_view name = without_listener_prefix(key);
+  const std::size_t listener_bytes = listener_prefix.size() + listener_of_key(key).size() + 1;
+  const bool has_mechanism = key.size() > listener_bytes + name.size();
+  return has_mechanism && !is_read_by_mechanism(name) ? nullptr : security_table.find(name);
+}
+
+Result<> set_security_entry(SecurityEntries& entries, std::string_view key, ValueText value) {
+  const std::string_view name = without_listener_prefix(key);
   SecuritySettings checked;
-  TRY(security_table.set(checked, without_listener_prefix(key), value));
-  entries.insert_or_assign(in_lower_case(key), std::string(value));
+  TRY(security_table.set(checked, name, value));
+  if (name == "sasl.jaas.config") TRY(check_login_module(key, value.reveal()));
+  entries.set(in_lower_case(key), Secret(std::string(value.reveal())));
   return {};
 }
 
@@ -136,8 +175,8 @@ SecuritySettings security_settings_of(const SecurityEntries& entries, std::strin
   for (const std::string& prefix :
        {std::string(), own_prefix, own_prefix + in_lower_case(mechanism) + "."}) {
     for (const SecurityKey& key : security_keys) {
-      const auto found = entries.find(prefix + std::string(key.name));
-      if (found != entries.end())
+      const auto found = entries.values().find(prefix + std::string(key.name));
+      if (found != entries.values().end())
         ENSURE(security_table.set(settings, key.name, found->second).has_value());
     }
   }
@@ -148,11 +187,6 @@ bool is_store_of_listener(std::string_view key) {
   const std::string_view name = without_listener_prefix(key);
   return name != key && find_security_key(key) != nullptr &&
          (name.starts_with("ssl.key") || name.starts_with("ssl.truststore."));
-}
-
-bool is_secret(const SecurityKey& key) {
-  return key.name.ends_with(".password") || key.name == "sasl.jaas.config" ||
-         key.name == "ssl.keystore.key";
 }
 
 }  // namespace faultline

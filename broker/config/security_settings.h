@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <map>
 #include <string>
 #include <string_view>
@@ -17,13 +18,13 @@ namespace faultline {
 struct SecuritySettings {
   std::string ssl_keystore_type = "JKS";
   std::string ssl_keystore_location;
-  std::string ssl_keystore_password;
-  std::string ssl_key_password;
-  std::string ssl_keystore_key;
+  Secret ssl_keystore_password;
+  Secret ssl_key_password;
+  Secret ssl_keystore_key;
   std::string ssl_keystore_certificate_chain;
   std::string ssl_truststore_type = "JKS";
   std::string ssl_truststore_location;
-  std::string ssl_truststore_password;
+  Secret ssl_truststore_password;
   std::string ssl_truststore_certificates;
   std::string ssl_enabled_protocols = "TLSv1.2,TLSv1.3";
   std::string ssl_cipher_suites;
@@ -35,7 +36,7 @@ struct SecuritySettings {
   bool ssl_allow_plaintext = false;
 
   std::string sasl_enabled_mechanisms;
-  std::string sasl_jaas_config;
+  Secret sasl_jaas_config;
   std::int32_t sasl_server_max_receive_size = 524'288;
   std::int64_t connections_max_reauth_ms = 0;
   std::int32_t connection_failed_authentication_delay_ms = 100;
@@ -52,19 +53,38 @@ struct SecuritySettings {
 const ConfigTable<SecuritySettings>& security_settings_table();
 
 /// The configured values, by the full key as it was written, with or without a listener prefix.
-using SecurityEntries = std::map<std::string, std::string, std::less<>>;
+/// All are kept as secrets, because a provider may have supplied any of them.
+class SecurityEntries {
+ public:
+  using Values = std::map<std::string, Secret, std::less<>>;
+
+  SecurityEntries() = default;
+  SecurityEntries(std::initializer_list<ConfigEntry> entries);
+
+  void set(std::string key, Secret value) { values_[std::move(key)] = std::move(value); }
+  const Values& values() const { return values_; }
+  bool empty() const { return values_.empty(); }
+  /// Returns the values as text, for tls::settings_of().
+  std::map<std::string, std::string, std::less<>> reveal() const;
+
+ private:
+  Values values_;
+};
 
 /// Returns `key` without the prefix "listener.name.NAME." and any mechanism name that follows the
 /// prefix.
 std::string_view without_listener_prefix(std::string_view key);
 
+/// Returns the NAME of the prefix "listener.name.NAME.", or an empty text if `key` has none.
+std::string_view listener_of_key(std::string_view key);
+
 /// Returns the table row of `key`, which may have a listener prefix, or nullptr if it is not a TLS
-/// or SASL setting.
+/// or SASL setting. It is none if it has the prefix of a mechanism, and mechanisms do not read it.
 const ConfigKey<SecuritySettings>* find_security_key(std::string_view key);
 
 /// Validates `value` and stores it under `key`. Requires: find_security_key(key). Errors:
 /// invalid_argument.
-Result<> set_security_entry(SecurityEntries& entries, std::string_view key, std::string_view value);
+Result<> set_security_entry(SecurityEntries& entries, std::string_view key, ValueText value);
 
 /// Returns the settings of a listener, or of one of its SASL mechanisms. The names are
 /// case-insensitive.
@@ -74,9 +94,5 @@ SecuritySettings security_settings_of(const SecurityEntries& entries, std::strin
 /// Returns whether `key` configures a listener's key store or trust store. Such a key may be
 /// changed at run time for an individual broker.
 bool is_store_of_listener(std::string_view key);
-
-/// Returns whether the key's value is a password or a private key. Such values are hidden from
-/// clients.
-bool is_secret(const ConfigKey<SecuritySettings>& key);
 
 }  // namespace faultline

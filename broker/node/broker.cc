@@ -27,6 +27,7 @@ namespace faultline {
 namespace {
 
 constexpr TracePoint retention_failed{"node.retention_failed", TraceLevel::warning};
+constexpr TracePoint setting_not_in_force{"node.setting_not_in_force", TraceLevel::warning};
 constexpr TracePoint formatted{"node.formatted", TraceLevel::info};
 constexpr TracePoint unprotected{"node.unprotected", TraceLevel::warning};
 
@@ -60,8 +61,8 @@ void set_limits(LogCommons& logs, const BrokerConfig& config) {
   logs.read_files_max = static_cast<std::size_t>(config.spare_descriptors);
 }
 
-/// Checks that the setting exists and can be changed while a broker runs. As in Kafka, unknown
-/// broker keys are accepted, because plugins have their own keys.
+/// Checks that the key of a topic or a group exists. For a broker, checks that a request can delete
+/// the key, which it cannot if only the broker's file sets it.
 Outcome<> check_config_key(metadata::ConfigScope scope, std::string_view key) {
   if (scope == metadata::ConfigScope::topic) {
     if (topic_config_table().find(key) != nullptr) return {};
@@ -74,11 +75,8 @@ Outcome<> check_config_key(metadata::ConfigScope scope, std::string_view key) {
                     config_detail::unknown_key(key, group_config_table().names()).detail);
   }
 
-  constexpr std::size_t key_bytes_max = 256;
-  if (key.size() > key_bytes_max)
-    return ApiError(ErrorCode::invalid_request, "the key of a setting is too long");
-  const auto* own = broker_config_table().find(usual_key(key));
-  if (own != nullptr ? own->is_dynamic : !is_static_kafka_key(key)) return {};
+  const std::optional<KeyClass> known = class_of_broker_key(key);
+  if (!known || known->is_dynamic) return {};
   return ApiError(ErrorCode::invalid_request,
                   std::string(key) + " cannot be changed while the broker runs");
 }
@@ -99,7 +97,7 @@ Outcome<> check_config(const BrokerConfig& own, metadata::ConfigScope scope,
   BrokerConfig broker;
   std::size_t unknown_keys = 0;
   for (const auto& [key, value] : values) {
-    TRY(check_config_key(scope, key));
+    if (of_topic) TRY(check_config_key(scope, key));
     if (!of_topic && !broker_key_has_effect(key).has_value()) {
       if (++unknown_keys <= unknown_keys_max) continue;
       return ApiError(ErrorCode::invalid_request,
@@ -498,7 +496,16 @@ BrokerReports Broker::reports() {
 /// Runs after each quorum step that changes the image, and when this incarnation receives its
 /// broker epoch.
 void Broker::follow_metadata() {
-  in_force_ = effective_broker_config(config_, metadata_.image());
+  const BrokerConfig before =
+      std::exchange(in_force_, effective_broker_config(config_, metadata_.image()));
+  for (const auto& [name, key] : in_force_.stored_in_vain) {
+    if (before.stored_in_vain.contains({name, key})) continue;
+    env_.trace.emit(setting_not_in_force,
+                    {{"key", key},
+                     {"why", "the metadata has this setting, but no broker applies it from there"},
+                     {"fix", "faultline config unset broker " + (name.empty() ? "default" : name) +
+                                 " " + key}});
+  }
   // Nodes without a key count as clients, so lower limits could lock them out permanently.
   if (config_.trusts_all_peers()) {
     in_force_.max_connections = std::max(in_force_.max_connections, config_.max_connections);

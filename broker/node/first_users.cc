@@ -96,11 +96,11 @@ Result<metadata::ScramRecord> parse_first_user(std::string_view text, Secrets& s
 }
 
 Result<> add_first_users(std::vector<metadata::ScramRecord>& users,
-                         const std::map<std::string, std::string>& passwords, Secrets& secrets) {
+                         const std::map<std::string, Secret>& passwords, Secrets& secrets) {
   for (const auto& [name, password] : passwords) {
     for (const char* mechanism : {"SCRAM-SHA-256", "SCRAM-SHA-512"}) {
       users.push_back(TRY(user_of(*sasl::mechanism_named(mechanism),
-                                  {{"name", name}, {"password", password}}, secrets)));
+                                  {{"name", name}, {"password", password.reveal()}}, secrets)));
     }
   }
   return {};

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/secret.h"
 #include "broker/metadata/records.h"
 #include "runtime/env.h"
 
@@ -21,7 +22,7 @@ Result<metadata::ScramRecord> parse_first_user(std::string_view text, Secrets& s
 /// Adds a credential of each SCRAM mechanism for each name in `passwords`. Errors:
 /// invalid_argument.
 Result<> add_first_users(std::vector<metadata::ScramRecord>& users,
-                         const std::map<std::string, std::string>& passwords, Secrets& secrets);
+                         const std::map<std::string, Secret>& passwords, Secrets& secrets);
 
 /// Writes the users and makes them durable. Suspends. Errors: any disk error.
 Result<> write_first_users(Disk& disk, const std::vector<metadata::ScramRecord>& users,

@@ -71,12 +71,12 @@ Result<std::map<std::string, tls::Role>> listeners_with_tls(const BrokerConfig& 
 Result<tls::Settings> tls_settings_of(const BrokerConfig& config, const std::string& listener,
                                       const metadata::ConfigValues& values) {
   const std::string prefix = "listener.name." + in_lower_case(listener) + ".";
-  tls::Properties properties(config.security.begin(), config.security.end());
+  tls::Properties properties = config.security.reveal();
   // KIP-684: older brokers ignored the unprefixed key on a SASL listener, so their clients have no
   // certificates.
   if (protocol::uses_sasl(TRY(security_protocol_of(config, listener))))
     properties.erase("ssl.client.auth");
-  overlay(properties, config.security, prefix, false);
+  overlay(properties, config.security.reveal(), prefix, false);
   overlay(properties, values, prefix, true);
 
   tls::Settings settings = TRY(tls::settings_of(properties));

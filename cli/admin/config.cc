@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/admin/admin_command.h"
+#include "cli/admin/stored_settings.h"
 #include "reports/json_text.h"
 
 namespace faultline::cli {
@@ -101,7 +102,7 @@ ExitCode config(const ConfigOptions& options) {
         }
         const std::vector<ConfigChange> changes = TRY(parse_changes(options));
         TRY(cluster.admin.change_configs(resource, changes, cluster.deadline()));
-        fmt::print("changed {} {}\n", options.kind, options.name);
+        print_stored_settings(options, resource, changes);
         for (const ConfigChange& change : changes) {
           if (change.name == "errors.deadletterqueue.topic.name" &&
               !change.value.value_or("").empty())

@@ -38,6 +38,8 @@ class SetupArguments {
     if (!taken) return refuse(taken.error());
     read = *std::move(taken);
     apply_options(read);
+    if (read.setup.like == harness::Like::faultline && !read.refusals.empty())
+      return refuse(Error(Errc::invalid_argument, read.refusals.front()));
     return ExitCode::ok;
   }
 

@@ -7,6 +7,9 @@
 
 #include "broker/config/broker_config.h"
 #include "broker/config/group_config.h"
+#include "broker/config/kafka_keys.h"
+#include "broker/config/unapplied_keys.h"
+#include "zookeeper/server/unapplied_keys.h"
 
 namespace faultline::cli {
 namespace {
@@ -43,10 +46,10 @@ std::string accepted_values(const ConfigKey<Config>& key) {
   if (key.type() == ConfigType::boolean) return "true, false";
   if (key.type() != ConfigType::int32 && key.type() != ConfigType::int64) return "text";
 
-  const std::int64_t max =
-      key.type() == ConfigType::int32 ? std::min<std::int64_t>(key.max, INT32_MAX) : key.max;
-  if (max != INT64_MAX)
-    return fmt::format("{} to {}", std::max<std::int64_t>(key.min, -max - 1), max);
+  const bool is_narrow = key.type() == ConfigType::int32;
+  const std::int64_t min = is_narrow ? std::max<std::int64_t>(key.min, INT32_MIN) : key.min;
+  const std::int64_t max = is_narrow ? std::min<std::int64_t>(key.max, INT32_MAX) : key.max;
+  if (max != INT64_MAX) return fmt::format("{} to {}", min, max);
   return key.min == INT64_MIN ? "an integer" : fmt::format("{} or more", key.min);
 }
 
@@ -137,6 +140,65 @@ std::vector<SettingsSection> settings_sections() {
   return sections;
 }
 
+/// Keys that have no entry of their own, because they are not applied or only by way of others.
+struct KeyGroup {
+  std::vector<std::string_view> keys;
+  std::string text;
+};
+
+struct KeyGroupSection {
+  std::string_view title;
+  std::string_view introduction;
+  std::vector<KeyGroup> groups;
+};
+
+std::vector<KeyGroup> key_groups(std::span<const ForeignKeys> rows, KeyEffect effect) {
+  std::vector<KeyGroup> groups;
+  for (const ForeignKeys& row : rows) {
+    if (row.effect != effect) continue;
+    std::string text(row.reason);
+    if (effect == KeyEffect::refused && !row.usual_values.empty())
+      text += fmt::format(". Accepted: {}", row.usual_values);
+    if (groups.empty() || groups.back().text != text) groups.push_back({{}, text});
+    for (const std::string_view key : list_items(row.keys)) groups.back().keys.push_back(key);
+  }
+  return groups;
+}
+
+std::vector<KeyGroupSection> key_group_sections() {
+  std::vector<KeyGroup> adopted;
+  for (const AdoptedKey& key : adopted_keys())
+    adopted.push_back({{key.name}, std::string(key.documentation)});
+  return {
+      {"Further broker keys that are applied", "These keys of Kafka act through other settings.",
+       adopted},
+      {"Refused broker keys",
+       "These keys ask for a protection or a promise that the broker lacks. A file, a variable, a "
+       "request or a\n"
+       "scenario that has one is refused, also with the prefix of a listener, unless its value is "
+       "empty or accepted.",
+       key_groups(unapplied_broker_keys(), KeyEffect::refused)},
+      {"Refused listener keys", "These keys are refused with the prefix of a listener.",
+       key_groups({&unapplied_listener_keys(), 1}, KeyEffect::refused)},
+      {"Refused topic keys", "Apache Kafka 4 does not take these keys either.",
+       key_groups(unapplied_topic_keys(), KeyEffect::refused)},
+      {"Harmless broker keys",
+       "The broker accepts these keys, and names them when it starts. They have no effect. A key "
+       "that is\n"
+       "nowhere on this page is an error, and so is each setting of client metrics.",
+       key_groups(unapplied_broker_keys(), KeyEffect::harmless)},
+      {"Refused ZooKeeper keys",
+       "`faultline zookeeper` does not start with one of these keys, unless its value is empty or "
+       "accepted.",
+       key_groups(zookeeper::unapplied_keys(), KeyEffect::refused)},
+      {"Harmless ZooKeeper keys",
+       "`faultline zookeeper` accepts these keys, and names them when it starts. They have no "
+       "effect. A key\n"
+       "that is neither here nor in its reference is an error.",
+       key_groups(zookeeper::unapplied_keys(), KeyEffect::harmless)},
+  };
+}
+
 std::string markdown_cell(std::string_view text) {
   std::string escaped;
   for (const char character : text) {
@@ -171,6 +233,14 @@ std::string settings_as_markdown() {
                           entry.is_dynamic ? "yes" : "no", markdown_cell(entry.meaning));
     }
   }
+
+  for (const KeyGroupSection& section : key_group_sections()) {
+    page += fmt::format("\n## {}\n\n{}\n\n| keys | remark |\n|---|---|\n", section.title,
+                        section.introduction);
+    for (const KeyGroup& group : section.groups)
+      page +=
+          fmt::format("| `{}` | {} |\n", fmt::join(group.keys, "`, `"), markdown_cell(group.text));
+  }
   return page;
 }
 
@@ -189,6 +259,13 @@ ManPage settings_as_man_page() {
                 fmt::format("{}\nValues: {}.{}{}", entry.meaning, entry.values, default_value,
                             entry.is_dynamic ? " Dynamic." : ""));
     }
+  }
+
+  for (const KeyGroupSection& section : key_group_sections()) {
+    page.subheading(std::string(section.title));
+    page.paragraph(on_one_line(std::string(section.introduction)));
+    for (const KeyGroup& group : section.groups)
+      page.item(fmt::format("{}", fmt::join(group.keys, ", ")), "", group.text);
   }
 
   page.heading("FILES");

@@ -62,7 +62,7 @@ Result<std::string> pkcs12_as_pem(const Source& source) {
   STACK_OF(X509)* others = nullptr;
   const auto parse = [&] {
     ERR_clear_error();
-    return PKCS12_parse(store.get(), source.password.c_str(), &key, &own, &others) == 1;
+    return PKCS12_parse(store.get(), source.password.reveal().c_str(), &key, &own, &others) == 1;
   };
   bool is_parsed = parse();
   if (!is_parsed && ERR_GET_REASON(ERR_peek_last_error()) != PKCS12_R_MAC_VERIFY_FAILURE) {
@@ -100,7 +100,7 @@ Result<std::string> jks_as_pem(const Source& source, StorePart part) {
     PEM_write_bio(pem.get(), label, "", reinterpret_cast<const unsigned char*>(der.data()),
                   static_cast<long>(der.size()));
   };
-  const std::vector<JksEntry> entries = TRY(read_jks(source.text, source.password));
+  const std::vector<JksEntry> entries = TRY(read_jks(source.text, source.password.reveal()));
   if (part == StorePart::trusted) {
     for (const JksEntry& entry : entries) write("CERTIFICATE", entry.certificates.front());
     return text_in(*pem);
@@ -110,9 +110,9 @@ Result<std::string> jks_as_pem(const Source& source, StorePart part) {
       entries, [](const JksEntry& entry) { return !entry.encrypted_key.empty(); });
   if (own == entries.end()) return std::string();
   for (const std::string& certificate : own->certificates) write("CERTIFICATE", certificate);
-  const std::string& password = source.key_password.empty() ? source.password : source.key_password;
+  const Secret& password = source.key_password.empty() ? source.password : source.key_password;
   if (part == StorePart::key)
-    write("PRIVATE KEY", TRY(decrypt_jks_key(own->encrypted_key, password)));
+    write("PRIVATE KEY", TRY(decrypt_jks_key(own->encrypted_key, password.reveal())));
   return text_in(*pem);
 }
 
@@ -153,7 +153,7 @@ Result<Owned<EVP_PKEY>> read_key(const Library& library, const Source& source) {
   const std::string pem = TRY(as_pem(source, StorePart::key));
   if (pem.find("PRIVATE KEY-----") == std::string::npos)
     return unusable(source, "there is no private key in it");
-  std::string password = source.password;
+  std::string password = source.password.reveal();
   Owned<EVP_PKEY> key(PEM_read_bio_PrivateKey_ex(reader_of(pem).get(), nullptr, give_password,
                                                  &password, library.get(), nullptr),
                       EVP_PKEY_free);

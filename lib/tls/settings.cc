@@ -35,17 +35,16 @@ Result<Settings> settings_of(const Properties& properties) {
   Settings settings;
   settings.key = {first_of({"ssl.keystore.location", "ssl.key.location"}),
                   first_of({"ssl.keystore.key", "ssl.key.pem"}),
-                  first_of({"ssl.keystore.password", "ssl.key.password"}),
-                  first_of({"ssl.key.password"})};
+                  Secret(first_of({"ssl.keystore.password", "ssl.key.password"})),
+                  Secret(first_of({"ssl.key.password"}))};
   settings.chain = {first_of({"ssl.keystore.location", "ssl.certificate.location"}),
                     first_of({"ssl.keystore.certificate.chain", "ssl.certificate.pem"}),
                     settings.key.password};
   settings.trust = {first_of({"ssl.truststore.location", "ssl.ca.location"}),
                     first_of({"ssl.truststore.certificates", "ssl.ca.pem"}),
-                    first_of({"ssl.truststore.password"})};
+                    Secret(first_of({"ssl.truststore.password"}))};
 
-  if (first_of({"ssl.keystore.type"}) == "PEM")
-    settings.key.password = first_of({"ssl.key.password"});
+  if (first_of({"ssl.keystore.type"}) == "PEM") settings.key.password = settings.key.key_password;
   // In librdkafka, "probe" selects the machine's certificate authorities.
   if (settings.trust.path == "probe") settings.trust.path.clear();
 

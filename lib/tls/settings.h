@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "base/secret.h"
 
 namespace faultline::tls {
 
@@ -17,9 +18,9 @@ namespace faultline::tls {
 /// itself. The format is detected from the content.
 struct Source {
   std::string path = {};
-  std::string text = {};          // The text is used if there is no path.
-  std::string password = {};      // The password for a store or an encrypted PEM key.
-  std::string key_password = {};  // The key in a JKS file may have a password of its own.
+  std::string text = {};     // The text is used if there is no path.
+  Secret password = {};      // The password for a store or an encrypted PEM key.
+  Secret key_password = {};  // The key in a JKS file may have a password of its own.
 
   bool is_given() const { return !path.empty() || !text.empty(); }
   bool operator==(const Source&) const = default;

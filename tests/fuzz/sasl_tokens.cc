@@ -34,7 +34,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view input = as_text(Bytes(data, size));
   const std::vector<std::string_view> tokens = split(input, '\xff');
 
-  try_login([](std::string_view token) { return check_plain(token, {{"user_a", "\xff"}}); },
+  try_login([](std::string_view token) { return check_plain(token, {{"user_a", Secret("\xff")}}); },
             tokens);
   try_login(BearerServer([](std::string_view jwt) { return check_jwt(jwt, keys, {}, WallTime()); }),
             tokens);
@@ -49,7 +49,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         tokens.front(), [](std::string_view, std::int32_t) { return "salted"; }));
     ENSURE(!client.check_signature(tokens.back()));
   }
-  static_cast<void>(parse_jaas(input));
+  static_cast<void>(parse_jaas(Secret(std::string(input))));
   static_cast<void>(KeySet::parse(input));
   static_cast<void>(access_token_of(input));
   return 0;

@@ -4,7 +4,9 @@
 
 #include <algorithm>
 
+#include "base/suggest.h"
 #include "base/text.h"
+#include "zookeeper/server/unapplied_keys.h"
 
 namespace faultline::zookeeper {
 namespace {
@@ -56,27 +58,46 @@ constexpr auto config_keys = std::to_array<ServerKey>({
     {"disk.reserve.bytes", &ServerConfig::disk_reserve_bytes, -1},
 });
 
-/// These keys are refused because they request an unsupported protection or limit. Ignoring them
-/// would silently leave the server without it.
-constexpr auto refused_keys = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"authProvider.", "SASL and other providers of authentication"},
-    {"requireClientAuthScheme", "SASL"},
-    {"sessionRequireClientSASLAuth", "SASL"},
-    {"enforce.auth.enabled", "SASL and other enforced authentication"},
-    {"quorum.auth.enableSasl", "SASL"},
-    {"enforceQuota", "quotas"},
-    {"sslQuorum", "TLS between servers"},
-    {"ssl.crl", "the revocation of certificates"},
-    {"ssl.ocsp", "the revocation of certificates"},
-    {"ssl.authProvider", "other providers of authentication"},
-    {"group.", "hierarchical quorums"},
-    {"weight.", "hierarchical quorums"},
-});
-
 /// Removes the prefix that Java's system properties have, and that keys in zoo.cfg may also have.
 std::string_view without_prefix(std::string_view key) {
   constexpr std::string_view prefix = "zookeeper.";
   return key.starts_with(prefix) ? key.substr(prefix.size()) : key;
+}
+
+std::string letters_of_key(std::string_view key) {
+  std::string letters = in_lower_case(key);
+  std::erase_if(letters, [](char letter) { return std::string_view("._-").contains(letter); });
+  return letters;
+}
+
+const ServerKey* find_applied(std::string_view key) {
+  const std::string letters = letters_of_key(key);
+  for (const ServerKey& row : config_keys) {
+    if (letters_of_key(row.name) == letters) return &row;
+  }
+  return nullptr;
+}
+
+const ForeignKeys* find_unapplied(std::string_view key) {
+  const std::string letters = letters_of_key(key);
+  for (const ForeignKeys& row : unapplied_keys()) {
+    for (const std::string_view name : list_items(row.keys)) {
+      if (ForeignKeys::matches(letters_of_key(name), letters)) return &row;
+    }
+  }
+  return nullptr;
+}
+
+Error unknown_server_key(std::string_view key) {
+  std::vector<std::string_view> names;
+  for (const ServerKey& row : config_keys) names.push_back(row.name);
+  for (const ForeignKeys& row : unapplied_keys()) {
+    for (const std::string_view name : list_items(row.keys)) names.push_back(name);
+  }
+  const std::string_view meant = closest_word(key, names);
+  return {Errc::invalid_argument,
+          fmt::format("unknown configuration key '{}'; {}", key,
+                      meant.empty() ? "remove it" : fmt::format("did you mean '{}'?", meant))};
 }
 
 Result<> set_value(ServerConfig& config, const ServerKey& key, std::string_view value) {
@@ -86,9 +107,12 @@ Result<> set_value(ServerConfig& config, const ServerKey& key, std::string_view 
   };
   if (const auto* text = std::get_if<std::string ServerConfig::*>(&key.member)) {
     config.** text = value;
+  } else if (const auto* secret = std::get_if<Secret ServerConfig::*>(&key.member)) {
+    config.** secret = Secret(std::string(value));
   } else if (const auto* flag = std::get_if<bool ServerConfig::*>(&key.member)) {
-    config.** flag = value == "true" || value == "yes";
-    if (!(config.**flag) && value != "false" && value != "no") return expected("true or false");
+    const std::string word = in_lower_case(value);
+    config.** flag = word == "true" || word == "yes";
+    if (!(config.**flag) && word != "false" && word != "no") return expected("true or false");
   } else {
     const auto number = value.starts_with("0x") ? integer_value<std::int64_t>(value.substr(2), 16)
                                                 : integer_value<std::int64_t>(value);
@@ -114,28 +138,17 @@ bool ServerConfig::has_key(std::string_view key) {
 
 Result<> ServerConfig::set(std::string_view key, std::string_view value) {
   key = without_prefix(key);
-  if (has_key(key))
-    return set_value(*this, *std::ranges::find(config_keys, key, &ServerKey::name), value);
-  if (key.starts_with("server.")) {
-    const auto [server, member] = TRY(parse_member(key, value));
-    members[server] = member;
+  value = without_blanks(value);
+  if (const ServerKey* applied = find_applied(key)) return set_value(*this, *applied, value);
+  if (const ForeignKeys* row = find_unapplied(key)) {
+    TRY(row->check(key, value));
+    if (!row->is_usual(value)) keys_without_effect.emplace_back(key);
     return {};
   }
 
-  // The provider of the scheme x509 is built in.
-  if (value.ends_with(".X509AuthenticationProvider") ||
-      (key == "ssl.authProvider" && value == "x509"))
-    return {};
-  for (const auto& [start, feature] : refused_keys) {
-    if (key.starts_with(start) && value != "false")
-      return Error(
-          Errc::invalid_argument,
-          fmt::format("{}: this server does not support {}; remove the key", key, feature));
-  }
-
-  // Two keys need no warning. `peerType` is redundant, because this server's own line says whether
-  // it is an observer. `version` is the last line of a dynamic configuration file.
-  if (key != "peerType" && key != "version") keys_without_effect.emplace_back(key);
+  if (!key.starts_with("server.")) return unknown_server_key(key);
+  const auto [server, member] = TRY(parse_member(key, value));
+  members[server] = member;
   return {};
 }
 
@@ -158,6 +171,7 @@ Result<> ServerConfig::complete() {
 
   if (client_port < 0 && own_client_address) client_port = own_client_address->port;
   if (client_port < 0 && secure_client_port < 0) client_port = default_client_port;
+  client_auth = in_lower_case(client_auth);
   if (client_auth != "none" && client_auth != "want" && client_auth != "need")
     return wrong(fmt::format("ssl.clientAuth: expected none, want or need, got '{}'", client_auth));
   if (secure_client_port >= 0 && key_store.empty())

@@ -13,6 +13,7 @@
 
 #include "base/cluster_key.h"
 #include "base/endpoint.h"
+#include "base/secret.h"
 #include "base/time.h"
 #include "tls/settings.h"
 #include "zookeeper/tree/members.h"
@@ -35,7 +36,7 @@ struct ServerConfig {
   std::int64_t frame_bytes_max = 0xfffff;
   std::int64_t container_check_interval_ms = 60'000;
   std::string four_letter_words = "srvr";  // A comma-separated list of words, or "*".
-  std::string super_digest;  // The "USER:HASH" of the superuser, who passes every ACL check.
+  Secret super_digest;  // The "USER:HASH" of the superuser, who passes every ACL check.
   /// These two paths are used by the main program, which opens the disk and reads files.
   std::string data_directory;
   std::string dynamic_config_file;
@@ -54,9 +55,9 @@ struct ServerConfig {
   std::int64_t secure_client_port = -1;  // -1 means that there is no secure port.
   std::string secure_client_host = "0.0.0.0";
   std::string key_store;
-  std::string key_store_password;
+  Secret key_store_password;
   std::string trust_store;
-  std::string trust_store_password;
+  Secret trust_store_password;
   std::string client_auth = "need";
   std::string tls_protocols = "TLSv1.2,TLSv1.3";
   std::string cipher_suites;
@@ -82,10 +83,10 @@ struct ServerConfig {
   bool reports_changes = false;
   std::vector<std::string> keys_without_effect;
 
-  /// Sets one key. Errors: invalid_argument, if the value is invalid or the key requests an
-  /// unsupported feature.
+  /// Sets one key. The key's case and separators do not matter, because the name of a variable has
+  /// lost them. Errors: invalid_argument, if the value is invalid, or the key unknown or refused.
   Result<> set(std::string_view key, std::string_view value);
-  /// Returns whether set() recognises the key.
+  /// Returns whether set() applies the key, if that is spelt as in zoo.cfg.
   static bool has_key(std::string_view key);
   /// Fills in the defaults that depend on other keys. Call this function after the last set().
   /// Errors: invalid_argument.
@@ -110,7 +111,8 @@ struct ServerConfig {
 /// A key of zoo.cfg, and the member that it sets.
 struct ServerKey {
   std::string_view name;
-  std::variant<std::int64_t ServerConfig::*, bool ServerConfig::*, std::string ServerConfig::*>
+  std::variant<std::int64_t ServerConfig::*, bool ServerConfig::*, std::string ServerConfig::*,
+               Secret ServerConfig::*>
       member;
   std::int64_t min = 0;  // The range of a number.
   std::int64_t max = INT64_MAX / 4;

@@ -154,7 +154,7 @@ ErrorCode Connection::authenticate(const Id& credentials) {
   if (bytes > identities_bytes_max) return ErrorCode::auth_failed;
 
   identities_.push_back(identity);
-  if (identity.id == service_.config.super_digest) identities_.push_back(super_user());
+  if (identity.id == service_.config.super_digest.reveal()) identities_.push_back(super_user());
   return ErrorCode::ok;
 }
 

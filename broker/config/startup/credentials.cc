@@ -11,7 +11,7 @@
 namespace faultline::startup {
 namespace {
 
-using Passwords = std::map<std::string, std::string>;
+using Passwords = std::map<std::string, Secret>;
 
 std::string prefix_of_listener(std::string_view name) {
   return "listener.name." + in_lower_case(name) + ".";
@@ -135,12 +135,12 @@ Result<Passwords> bitnami_users(const SettingList& settings, const Machine& mach
     const std::vector<std::string> passwords =
         words_in(machine.variable(password_variable), separators);
     if (names.empty() && passwords.size() == 1) {
-      users["user"] = passwords.front();
+      users["user"] = Secret(passwords.front());
     } else if (names.size() != passwords.size()) {
       return Error(Errc::invalid_argument,
                    password_variable + ": expected a password for each user of " + user_variable);
     }
-    for (std::size_t i = 0; i < names.size(); ++i) users[names[i]] = passwords[i];
+    for (std::size_t i = 0; i < names.size(); ++i) users[names[i]] = Secret(passwords[i]);
     return {};
   };
 
@@ -160,7 +160,7 @@ std::string jaas_entry_of(const Passwords& users) {
   };
   std::string options;
   for (const auto& [name, password] : users)
-    options += fmt::format(R"( "user_{}"="{}")", escaped(name), escaped(password));
+    options += fmt::format(R"( "user_{}"="{}")", escaped(name), escaped(password.reveal()));
   return users.empty() ? "" : "PlainLoginModule required" + options + ";";
 }
 

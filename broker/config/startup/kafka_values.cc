@@ -5,7 +5,6 @@
 
 #include "base/text.h"
 #include "broker/config/kafka_keys.h"
-#include "broker/config/value_text.h"
 
 namespace faultline::startup {
 namespace {
@@ -29,21 +28,7 @@ std::int64_t nearest_number(std::string_view name, std::int64_t number) {
 void adapt_value(Setting& setting, std::vector<std::string>& warnings) {
   const std::string_view name = usual_key(without_listener_prefix(setting.key));
   std::string& value = setting.value;
-  if (is_listed("ssl.client.auth, group.consumer.migration.policy", name))
-    value = in_lower_case(value);
-  if (name == "group.consumer.assignors") {
-    value = replaced(value, "org.apache.kafka.coordinator.group.assignor.", "");
-    value = in_lower_case(replaced(value, "Assignor", ""));
-  }
-  if (is_listed(
-          "process.roles, controller.quorum.bootstrap.servers, group.consumer.assignors, "
-          "listeners, advertised.listeners, listener.security.protocol.map, zookeeper.connect",
-          name))
-    value = list_with(replaced(value, "\n", " "), "");
-  const ConfigKey<SecuritySettings>* security = find_security_key(name);
-  if (security != nullptr && security->type() == ConfigType::string) return;
-
-  value = plain_value(value);
+  value = normal_value(metadata::ConfigScope::broker, setting.key, value);
   const std::optional<std::int64_t> number = integer_value<std::int64_t>(value);
   if (!number || nearest_number(name, *number) == *number) return;
   value = std::to_string(nearest_number(name, *number));

@@ -17,6 +17,7 @@ namespace {
 /// unit. Settings are applied in the order of this number.
 std::int64_t precedence_of(const Setting& setting) {
   if (setting.origin.starts_with("--")) return 0;
+  if (setting.key == "log.flush.scheduler.interval.ms") return INT64_MIN;
   for (const TopicDefaultKey& alias : topic_default_keys()) {
     if (alias.broker_key == setting.key) return -alias.scale;
   }
@@ -25,18 +26,25 @@ std::int64_t precedence_of(const Setting& setting) {
 
 Result<> apply_setting(BrokerConfig& config, const Setting& setting) {
   if (setting.is_provided) config.provided_keys.emplace(usual_key(setting.key));
-  if (config.in_container) TRY(refuse_security_plugin(setting.key, setting.value));
-  const Result<> set = set_property(config, setting.key, setting.value);
-  if (set) return {};
+  const Secret provided(setting.is_provided ? setting.value : "");
+  Result<> set = set_property(config, setting.key,
+                              setting.is_provided ? ValueText(provided) : ValueText(setting.value));
+  if (set || !config.in_container || is_known_key(setting.key)) return set;
 
-  if (config.in_container && !is_known_key(setting.key)) {
-    TRY(refuse_protection(setting.key, setting.value));
-    config.warnings.push_back(setting.origin + " is ignored: " + set.error().detail);
-    return {};
-  }
-  const std::string detail = set.error().detail;
-  return Error(Errc::invalid_argument,
-               setting.is_provided ? detail.substr(0, detail.find(", got '")) : detail);
+  // The variables and files of Kafka's images also have names for their scripts and plug-ins.
+  if (resembles_protection(setting.key, setting.value))
+    return Error(Errc::invalid_argument,
+                 set.error().detail + " (it seems to ask for a protection, so it is not ignored)");
+  config.warnings.push_back(setting.origin + " is ignored: " + set.error().detail);
+  return {};
+}
+
+/// Gives the text setting `name` its default. No error quotes a setting of another type.
+void forget_text(BrokerConfig& config, std::string_view name) {
+  const ConfigKey<BrokerConfig>* key = broker_config_table().find(name);
+  if (key == nullptr) return;
+  if (const auto* text = std::get_if<std::string BrokerConfig::*>(&key->member))
+    config.** text = BrokerConfig().**text;
 }
 
 }  // namespace
@@ -80,12 +88,16 @@ Result<BrokerConfig> read_settings(Sources sources) {
   return config;
 }
 
-Error without_provided_value(const BrokerConfig& config, Error error) {
-  const std::string key = error.detail.substr(0, error.detail.find(':'));
-  if (config.provided_keys.contains(key))
-    error.detail =
-        key + ": its provider's value cannot be used. To see why, set it without a provider";
-  return error;
+Error error_without_provided_values(const BrokerConfig& config) {
+  const std::string detail = config.check_values().error().detail;
+  BrokerConfig bare = config;
+  for (const std::string& key : config.provided_keys) {
+    forget_text(bare, key);
+    if (bare.check_values().error().detail == detail) continue;
+    return {Errc::invalid_argument,
+            key + ": its provider's value cannot be used. To see why, set it without a provider"};
+  }
+  return bare.check_values().error();
 }
 
 }  // namespace faultline::startup

@@ -26,8 +26,8 @@ Result<BrokerConfig> read_settings(Sources sources);
 Result<> apply_settings(BrokerConfig& config, const std::vector<Setting>& settings,
                         std::vector<std::string> errors = {});
 
-/// If the detail of `error` begins with one of `config.provided_keys`, removes what may quote its
-/// value.
-Error without_provided_value(const BrokerConfig& config, Error error);
+/// Returns why `config` is not valid, in words that depend on no value of `config.provided_keys`.
+/// Requires: config.check_values() fails.
+Error error_without_provided_values(const BrokerConfig& config);
 
 }  // namespace faultline::startup

@@ -2,7 +2,7 @@
 // omits are reset to their defaults.
 #include "broker/protocol/messages/alter_configs.h"
 
-#include "broker/config/value_text.h"
+#include "broker/config/kafka_keys.h"
 #include "broker/controller/service/config_resources.h"
 
 namespace faultline::control {
@@ -23,9 +23,9 @@ Outcome<> alter(Controller& controller, const AlterConfigsRequest::Resource& res
     if (!config.value)
       return ApiError(ErrorCode::invalid_request,
                       "null value for configuration key " + config.name);
-    edits.push_back({config.name, plain_value(*config.value)});
+    edits.push_back({config.name, normal_value(scope, config.name, *config.value)});
   }
-  return controller.alter_config(scope, resource.resource_name, edits, validate_only);
+  return alter_if_in_force(controller, scope, resource.resource_name, edits, validate_only);
 }
 
 }  // namespace

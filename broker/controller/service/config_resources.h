@@ -4,7 +4,10 @@
 
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "base/text.h"
+#include "broker/config/stored_keys.h"
 #include "broker/controller/service/decisions.h"
 #include "broker/controller/service/repeats.h"
 
@@ -17,6 +20,26 @@ inline Outcome<metadata::ConfigScope> scope_of(std::int8_t resource_type) {
   if (scope == ConfigScope::topic || scope == ConfigScope::broker || scope == ConfigScope::group)
     return scope;
   return ApiError(ErrorCode::invalid_request, "only topics, brokers and groups can be configured");
+}
+
+/// Applies `edits`, unless one of them sets a key of a broker that would not take effect. Keys that
+/// are stored already are not checked, so they can be deleted and do not block other changes.
+inline Outcome<> alter_if_in_force(Controller& controller, metadata::ConfigScope scope,
+                                   const std::string& name,
+                                   const std::vector<controller::ConfigEdit>& edits,
+                                   bool validate_only) {
+  // The search for a misspelt key is expensive, so it is made only for a broker that exists.
+  const std::optional<std::int32_t> id = integer_value<std::int32_t>(name);
+  const bool is_registered =
+      id && std::to_string(*id) == name && controller.image().broker(*id) != nullptr;
+  const bool is_of_brokers =
+      scope == metadata::ConfigScope::broker && (name.empty() || is_registered);
+  for (const controller::ConfigEdit& edit : edits) {
+    if (!is_of_brokers || !edit.value) continue;
+    if (const Result<> checked = check_stored_key(name, edit.key, *edit.value); !checked)
+      return ApiError(ErrorCode::invalid_request, checked.error().detail);
+  }
+  return controller.alter_config(scope, name, edits, validate_only);
 }
 
 /// Builds a response with the outcome of `alter` for each resource.

@@ -2,6 +2,7 @@
 #include "broker/protocol/messages/incremental_alter_configs.h"
 
 #include "broker/config/config_sources.h"
+#include "broker/config/kafka_keys.h"
 #include "broker/config/value_text.h"
 #include "broker/controller/service/config_resources.h"
 
@@ -31,7 +32,8 @@ Outcome<std::string> list_before(const Resource::Config& change,
 }
 
 /// Returns the new value, or nullopt to restore the default.
-Outcome<std::optional<std::string>> value_after(const Resource::Config& change,
+Outcome<std::optional<std::string>> value_after(metadata::ConfigScope scope,
+                                                const Resource::Config& change,
                                                 const metadata::ConfigValues& present) {
   using protocol::ConfigOperation;
   const auto operation = static_cast<ConfigOperation>(change.config_operation);
@@ -40,7 +42,8 @@ Outcome<std::optional<std::string>> value_after(const Resource::Config& change,
   }
 
   switch (operation) {
-    case ConfigOperation::set: return std::optional(plain_value(*change.value));
+    case ConfigOperation::set:
+      return std::optional(normal_value(scope, change.name, *change.value));
     case ConfigOperation::remove: return std::optional<std::string>();
     case ConfigOperation::append:
       return std::optional(list_with(TRY(list_before(change, present)), *change.value));
@@ -57,8 +60,8 @@ Outcome<> alter(Controller& controller, const Resource& resource, bool validate_
   std::vector<controller::ConfigEdit> edits;
   const metadata::ConfigValues& present = controller.image().config(scope, resource.resource_name);
   for (const auto& change : resource.configs)
-    edits.push_back({change.name, TRY(value_after(change, present))});
-  return controller.alter_config(scope, resource.resource_name, edits, validate_only);
+    edits.push_back({change.name, TRY(value_after(scope, change, present))});
+  return alter_if_in_force(controller, scope, resource.resource_name, edits, validate_only);
 }
 
 }  // namespace

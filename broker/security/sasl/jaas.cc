@@ -39,7 +39,8 @@ std::optional<std::string> take_word(std::string_view& text) {
 
 }  // namespace
 
-Result<JaasOptions> parse_jaas(std::string_view text) {
+Result<JaasOptions> parse_jaas(const Secret& entry) {
+  std::string_view text = entry.reveal();
   Error wrong(Errc::invalid_argument,
               "sasl.jaas.config: expected CLASS required NAME=\"VALUE\" ...;");
   if (!take_word(text)) return wrong;
@@ -53,7 +54,7 @@ Result<JaasOptions> parse_jaas(std::string_view text) {
     const std::optional<std::string> value =
         consume_char(text, '=') ? take_word(text) : std::nullopt;
     if (!name || !value) return wrong;
-    options.insert_or_assign(*name, *value);
+    options.insert_or_assign(*name, Secret(*value));
   }
 
   skip_blanks(text);

@@ -22,7 +22,7 @@ Result<Step> check_plain(std::string_view token, const JaasOptions& users) {
 
   const auto known = users.find("user_" + user);
   if (known == users.end()) return Error(Errc::invalid_argument, "there is no user '" + user + "'");
-  if (!same_secret(password, known->second))
+  if (!same_secret(password, known->second.reveal()))
     return Error(Errc::invalid_argument, "wrong password for '" + user + "'");
   if (!acts_as.empty() && acts_as != user)
     return Error(Errc::invalid_argument, "'" + user + "' wants to act as another user");

@@ -84,6 +84,8 @@ std::map<std::string, SettingValues> zookeeper_values(const Settings& file, cons
     SettingValues& values = keys[std::string(key.name)];
     if (const auto* text = std::get_if<std::string ServerConfig::*>(&key.member)) {
       values.correct = config.**text;
+    } else if (const auto* secret = std::get_if<Secret ServerConfig::*>(&key.member)) {
+      values.correct = (config.**secret).reveal();
     } else if (const auto* flag = std::get_if<bool ServerConfig::*>(&key.member)) {
       values = {config.**flag ? "true" : "false", {config.**flag ? "false" : "true"}};
     } else {

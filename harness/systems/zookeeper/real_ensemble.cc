@@ -19,7 +19,7 @@ std::string zoo_cfg_text(const zookeeper::ServerConfig& config, const ServerRout
       "tickTime={}\nznode.container.checkIntervalMs={}\nsnapshotAfterBytes={}\nsuperDigest={}\n"
       "maxClientCnxns=0\n",
       config.tick_ms, config.container_check_interval_ms, config.snapshot_after_bytes,
-      config.super_digest);
+      config.super_digest.reveal());
   for (const auto& [id, member] : config.members) {
     // A server tells its peers the address in its own line, unless that is a wildcard. They would
     // then go around the proxy.

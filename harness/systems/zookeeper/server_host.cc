@@ -33,7 +33,7 @@ zookeeper::ServerConfig config_of(const ZooKeeperSpec& spec, std::int32_t id) {
   config.snapshot_after_bytes = ensemble.snapshot_after_bytes.low;
   config.snapshot_piece_bytes = ensemble.snapshot_piece_bytes.low;
   config.is_reconfig_enabled = true;
-  config.super_digest = zookeeper::digest_identity(super_credentials).id;
+  config.super_digest = Secret(zookeeper::digest_identity(super_credentials).id);
   config.cluster_key = ClusterKey();
   config.complete().value();
   return config;

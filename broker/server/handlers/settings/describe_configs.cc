@@ -7,6 +7,7 @@
 #include "broker/config/config_sources.h"
 #include "broker/config/group_config.h"
 #include "broker/config/kafka_keys.h"
+#include "broker/config/stored_keys.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/server/handlers/handler.h"
 #include "broker/server/handlers/settings/own_resources.h"
@@ -53,11 +54,12 @@ class Describer {
   }
 
   /// Adds a TLS or SASL setting that the broker was started with.
-  void add_security(const std::string& name, const std::string& value) {
+  void add_security(const std::string& name, const Secret& value) {
     if (!is_wanted(name)) return;
     const ConfigKey<SecuritySettings>& key = *find_security_key(name);
-    add(key, name, {{name, value, ConfigSource::started_with}}, /*read_only=*/true);
-    if (is_secret(key)) hide(name);
+    const std::string shown = key.is_secret() ? "" : value.reveal();
+    add(key, name, {{name, shown, ConfigSource::started_with}}, /*read_only=*/true);
+    if (key.is_secret()) hide(name);
   }
 
   /// Hides the values of a setting that was added.
@@ -78,12 +80,13 @@ class Describer {
     add(key, name, {{name, "4.0", ConfigSource::built_in}}, /*read_only=*/true);
   }
 
-  /// Adds a broker setting that is stored but not recognised.
-  void add_unknown(const std::string& name, const std::string& value, ConfigSource source) {
+  /// Adds a stored setting that is not in the broker's own table. Requires: is_known_key(name).
+  void add_stored(const std::string& name, const std::string& value, ConfigSource source) {
     if (!is_wanted(name)) return;
     Description& description = descriptions_.emplace_back();
     description.name = name;
-    description.is_sensitive = may_be_secret(name);
+    description.is_sensitive =
+        !listener_of_key(name).empty() || !class_of_broker_key(name)->is_dynamic;
     if (!description.is_sensitive) description.value = value;
     description.config_source = static_cast<std::int8_t>(source);
     const bool has_effect = source == ConfigSource::this_broker && is_store_of_listener(name);
@@ -135,20 +138,22 @@ const ConfigKey<TopicConfig>* key_of(const TopicDefaultKey& alias) {
   return alias.scale == 1 ? topic_config_table().find(alias.topic_key) : nullptr;
 }
 
-/// Describes the stored broker settings that Faultline does not recognise. An empty `broker`
-/// selects the cluster-wide defaults.
-void describe_unknown(const metadata::ClusterImage& image, const std::string& broker,
-                      Describer& describer) {
-  const metadata::ConfigValues& own = image.config(metadata::ConfigScope::broker, broker);
-  for (const auto& [key, value] : own) {
-    if (!broker_key_has_effect(key).has_value())
-      describer.add_unknown(key, value,
-                            broker.empty() ? ConfigSource::all_brokers : ConfigSource::this_broker);
+/// Describes the stored settings that are not in the broker's own table, and returns their keys. It
+/// leaves out those that only seem to be in force. An empty `id` selects the cluster-wide defaults.
+std::set<std::string> describe_stored(Broker& broker, const std::string& id, Describer& describer) {
+  std::set<std::string> described;
+  for (const std::string& resource : {id, std::string()}) {
+    for (const auto& [key, value] :
+         broker.image().config(metadata::ConfigScope::broker, resource)) {
+      if (broker_key_has_effect(key).has_value() ||
+          is_stored_in_vain(broker.config(), resource, key, value))
+        continue;
+      if (described.insert(key).second)
+        describer.add_stored(
+            key, value, resource.empty() ? ConfigSource::all_brokers : ConfigSource::this_broker);
+    }
   }
-  for (const auto& [key, value] : image.config(metadata::ConfigScope::broker, "")) {
-    if (!broker_key_has_effect(key).has_value() && !own.contains(key))
-      describer.add_unknown(key, value, ConfigSource::all_brokers);
-  }
+  return described;
 }
 
 Outcome<> describe_broker(Broker& broker, const std::string& name, Describer& describer) {
@@ -174,19 +179,15 @@ Outcome<> describe_broker(Broker& broker, const std::string& name, Describer& de
     }
   }
 
-  for (const auto& [key, value] : broker.config().security) {
-    const auto is_set_for = [&](const std::string& id) {
-      return broker.image().config(metadata::ConfigScope::broker, id).contains(key);
-    };
-    if (!all_brokers && !is_set_for(name) && !is_set_for("")) describer.add_security(key, value);
+  const std::set<std::string> stored = describe_stored(broker, name, describer);
+  for (const auto& [key, value] : broker.config().security.values()) {
+    if (!all_brokers && !stored.contains(key)) describer.add_security(key, value);
   }
 
   if (!all_brokers) {
-    describer.add_release();
+    if (!stored.contains("inter.broker.protocol.version")) describer.add_release();
     for (const std::string& key : broker.config().provided_keys) describer.hide(in_lower_case(key));
   }
-
-  describe_unknown(broker.image(), name, describer);
   return {};
 }
 

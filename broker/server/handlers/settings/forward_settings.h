@@ -8,6 +8,7 @@
 #include <string>
 
 #include "broker/config/data_directories.h"
+#include "broker/config/stored_keys.h"
 #include "broker/server/handlers/forward.h"
 
 namespace faultline {
@@ -38,6 +39,9 @@ inline metadata::ConfigValues values_after(
 template <class Resource>
 Result<> check_own_settings(Broker& broker, const Resource& own) {
   const metadata::ConfigValues values = values_after(broker.tls().values(), own);
+  for (const auto& config : own.configs) {
+    if (values.contains(config.name)) TRY(check_listener_of_store(broker.config(), config.name));
+  }
   if (const auto cordoned = values.find(controller::cordoned_key); cordoned != values.end())
     TRY(check_cordoned(cordoned->second, broker.config().log_dirs));
   return broker.tls().check(values);

@@ -7,7 +7,6 @@
 
 #include "base/suggest.h"
 #include "base/text.h"
-#include "broker/config/broker_config.h"
 #include "broker/config/config_table.h"
 #include "broker/config/kafka_keys.h"
 
@@ -244,11 +243,7 @@ const Setting* find_near_miss(Scope scope, std::string_view name) {
 bool is_kafka_name(Scope scope, std::string_view name) {
   if (find_setting(scope, name) != nullptr) return true;
   if (scope == topic) return is_among(name, common_topic_names);
-  if (scope == broker) {
-    const bool is_zookeeper_setting = name.starts_with("zookeeper.");
-    return is_zookeeper_setting || broker_config_table().find(usual_key(name)) ||
-           std::ranges::count(other_kafka_keys(), name) > 0;
-  }
+  if (scope == broker) return name.starts_with("zookeeper.") || is_known_key(name);
 
   const bool is_security_setting = name.starts_with("ssl.") || name.starts_with("sasl.");
   return is_security_setting || is_among(name, common_client_names) ||

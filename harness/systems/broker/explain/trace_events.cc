@@ -118,6 +118,7 @@ constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_v
     {"txn.completed", ""},
     {"broker.registration_refused", ""},
     {"node.log_refused", ""},
+    {"node.setting_not_in_force", ""},
     {"node.setting_without_effect", ""},
     {"server.connection_dropped", ""},
     {"server.request_refused", ""},

@@ -177,7 +177,7 @@ class Player {
               .set_password({test_.name, mechanism}, "secret", deadline()));
       own_user_ = std::make_shared<client::ClientSecurity>(*config_.security);
       own_user_->user = test_.name;
-      own_user_->password = "secret";
+      own_user_->password = Secret("secret");
       own_user_->mechanism = mechanism;
       own_user_->salted = {};
     }

@@ -101,11 +101,21 @@ Range<std::int64_t> server_range(const Scenario& scenario, std::string_view key)
 }
 
 bool is_ignored_setting(std::string_view key) {
-  return !broker_key_has_effect(usual_key(key)).has_value() && is_known_key(key);
+  const std::optional<KeyClass> known = class_of_broker_key(key);
+  return known && known->foreign != nullptr;
 }
 
 Result<> apply_server_setting(BrokerConfig& config, std::string_view key, std::string_view value) {
-  return is_ignored_setting(key) ? Result<>() : set_broker_config(config, usual_key(key), value);
+  if (const ConfigKey<SecuritySettings>* security = find_security_key(key)) {
+    const bool is_default = value == security_settings_table().get({}, *security);
+    if (is_default) return {};
+    return Error(
+        Errc::invalid_argument,
+        std::string(key) +
+            ": a scenario cannot choose its TLS and SASL settings; use cluster.secure = true");
+  }
+  if (is_ignored_setting(key)) return class_of_broker_key(key)->foreign->check(key, value);
+  return set_broker_config(config, usual_key(key), value);
 }
 
 bool restores_preferred_leaders(const Scenario& scenario) {

@@ -21,9 +21,9 @@ std::int64_t server_number(const Scenario& scenario, std::string_view key);
 /// Returns the lower and the higher of a setting's values with and without [cluster.first_config].
 Range<std::int64_t> server_range(const Scenario& scenario, std::string_view key);
 
-/// Returns whether `key` is a setting of some release of Kafka that a simulated broker ignores.
+/// Returns whether `key` is a setting of some release of Kafka that our broker does not apply.
 bool is_ignored_setting(std::string_view key);
-/// Like set_broker_config(), but accepts the keys of is_ignored_setting().
+/// Like set_broker_config(), but accepts the keys of is_ignored_setting() that a broker accepts.
 Result<> apply_server_setting(BrokerConfig& config, std::string_view key, std::string_view value);
 
 /// Returns whether a healed cluster gives partitions back to their preferred leaders in time for

@@ -50,10 +50,11 @@ bool check_server_setting(const Scenario& scenario, const std::string& path, con
   }
   // Only its own start can tell which settings a program has.
   if (has_program_brokers(scenario)) return true;
-  const bool has_no_effect = is_ignored_setting(key) || broker_key_has_effect(key) == false;
-  if (has_no_effect) problems.note(path, key + " is a setting of Kafka that has no effect here");
   BrokerConfig config;
-  return told(problems, path, apply_server_setting(config, key, value));
+  if (!told(problems, path, apply_server_setting(config, key, value))) return false;
+  if (class_of_broker_key(key)->effect == KeyEffect::harmless)
+    problems.note(path, key + " is a setting of Kafka that has no effect here");
+  return true;
 }
 
 void check_topic_setting(const Scenario& scenario, const std::string& path, const std::string& key,
@@ -270,8 +271,7 @@ void check_new_settings(const Scenario& scenario, const std::string& path,
     if (!action.topic.empty()) {
       check_topic_setting(scenario, at, key, value.text, problems);
     } else if (check_server_setting(scenario, at, key, value.text, problems)) {
-      const ConfigKey<BrokerConfig>* known = broker_config_table().find(key);
-      if (known != nullptr && !known->is_dynamic && !has_program_brokers(scenario))
+      if (!has_program_brokers(scenario) && !class_of_broker_key(key)->is_dynamic)
         problems.add(at, "a running broker cannot change this: see cluster.first_config");
     }
   }

@@ -86,7 +86,7 @@ TEST_CASE(
       security_settings_of(config.security, "OUTSIDE", "SCRAM-SHA-256").connections_max_reauth_ms ==
       2);
   CHECK(security_settings_of(config.security, "OUTSIDE", "PLAIN").connections_max_reauth_ms == 3);
-  CHECK(security_settings_of(config.security, "OUTSIDE").ssl_keystore_key == "one\ntwo\\");
+  CHECK(security_settings_of(config.security, "OUTSIDE").ssl_keystore_key.reveal() == "one\ntwo\\");
   CHECK(parse("listener.name.outside.ssl.client.auth=yes").has_error());
   CHECK(parse("listener.name.outside.ssl.client.oath=required").has_error());
 }

@@ -114,11 +114,10 @@ TEST_CASE_METHOD(Start, "startup: the quorum comes from the voters or from ZooKe
 }
 
 TEST_CASE_METHOD(Start, "startup: a container accepts the values that Kafka accepts") {
-  for (const char* line :
-       {"delete.topic.enable=True", "message.max.bytes=200000000",
-        "socket.request.max.bytes=2000000000", "queued.max.request.bytes=-1",
-        "connections.max.idle.ms=-1", "broker.heartbeat.interval.ms=2000", "ssl.client.auth=NONE",
-        "log.retention.check.interval.ms=9223372036854775807"}) {
+  for (const char* line : {"message.max.bytes=200000000", "socket.request.max.bytes=2000000000",
+                           "queued.max.request.bytes=-1", "connections.max.idle.ms=-1",
+                           "broker.heartbeat.interval.ms=2000",
+                           "log.retention.check.interval.ms=9223372036854775807"}) {
     INFO(line);
     for (const bool accepts : {true, false}) {
       in_container = accepts;
@@ -133,15 +132,15 @@ TEST_CASE_METHOD(Start, "startup: stores and passwords come from the images' fol
                                      {"KAFKA_SSL_KEY_CREDENTIALS", "word"},
                                      {"KAFKA_SSL_TRUSTSTORE_CREDENTIALS", "hush"}},
                                     "listeners=SSL://:1");
-  CHECK(apache.security ==
+  CHECK(apache.security.reveal() ==
         Texts{{"ssl.keystore.location", "/etc/kafka/secrets/store"}, {"ssl.key.password", "hush"}});
   CHECK_THAT(apache.warnings.at(0), !ContainsSubstring("hush"));
 
   files = {{"/opt/bitnami/kafka/config/certs/kafka.keystore.jks", ""}, {"/word", "hush"}};
   const BrokerConfig bitnami =
       *read({{"KAFKA_CERTIFICATE_PASSWORD_FILE", "/word"}}, "listeners=SSL://:1");
-  CHECK(bitnami.security.at("ssl.keystore.password") == "hush");
-  CHECK(bitnami.security.at("ssl.client.auth") == "required");
+  CHECK(bitnami.security.reveal().at("ssl.keystore.password") == "hush");
+  CHECK(bitnami.security.reveal().at("ssl.client.auth") == "required");
 }
 
 TEST_CASE_METHOD(Start, "startup: a listener's users come from its variable, or its JAAS section") {
@@ -154,11 +153,11 @@ TEST_CASE_METHOD(Start, "startup: a listener's users come from its variable, or 
              {"KAFKA_LISTENER_NAME_C_D_PLAIN_SASL_JAAS_CONFIG", "M required \\\n  user_d=d;\n"}},
             "listeners=A://:1,B://:2,C_D://:3\n"
             "listener.security.protocol.map=A:SASL_SSL,B:SASL_SSL,C_D:SASL_SSL");
-  CHECK(security_settings_of(config.security, "A", "PLAIN").sasl_jaas_config ==
+  CHECK(security_settings_of(config.security, "A", "PLAIN").sasl_jaas_config.reveal() ==
         plain + "user_a=\"};//\";");
-  CHECK(security_settings_of(config.security, "B", "PLAIN").sasl_jaas_config ==
+  CHECK(security_settings_of(config.security, "B", "PLAIN").sasl_jaas_config.reveal() ==
         plain + "user_b=b;");
-  CHECK(security_settings_of(config.security, "C_D", "PLAIN").sasl_jaas_config ==
+  CHECK(security_settings_of(config.security, "C_D", "PLAIN").sasl_jaas_config.reveal() ==
         "M required user_d=d;");
   CHECK(config.first_passwords.empty());
 }

@@ -133,7 +133,7 @@ TEST_CASE("control: one call replaces a configuration, the other changes setting
   replace.resources.push_back({2, "a", {{"retention.ms", "5"}, {"segment.ms", "6"}}});
   replace.resources.push_back({2, "none", {}});
   replace.resources.push_back({3, "a", {}});
-  replace.resources.push_back({4, "", {{"retention.ms", "7"}, {"min.insync.replicas", "1"}}});
+  replace.resources.push_back({4, "", {{"log.retention.ms", "7"}, {"min.insync.replicas", "1"}}});
   replace.resources.push_back({4, "5", {}});
   replace.resources.push_back({4, "11", {{"x", std::nullopt}}});
   CHECK(codes_of(cluster.ask(client, replace).responses) ==
@@ -143,7 +143,7 @@ TEST_CASE("control: one call replaces a configuration, the other changes setting
   CHECK(values() == metadata::ConfigValues{{"retention.ms", "5"}, {"segment.ms", "6"}});
   CHECK(cluster.image().config(metadata::ConfigScope::broker, "").size() == 2);
   // The cluster-wide min.insync.replicas cannot be unset.
-  replace.resources = {{4, "", {{"retention.ms", "7"}}}};
+  replace.resources = {{4, "", {{"log.retention.ms", "7"}}}};
   CHECK(codes_of(cluster.ask(client, replace).responses) == std::vector{ErrorCode::invalid_config});
   replace.resources = {{2, "a", {{"segment.ms", "8"}}}};
   CHECK(codes_of(cluster.ask(client, replace).responses) == std::vector{ErrorCode::none});

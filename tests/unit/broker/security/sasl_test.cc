@@ -94,12 +94,12 @@ TEST_CASE(
 }
 
 TEST_CASE("jaas: quotes around options are optional, and errors never contain a password") {
-  CHECK(parse_jaas("a.B required\n user_a=\"x \\\"y\\\";\" b = c d='e' ;").value() ==
-        JaasOptions{{"user_a", "x \"y\";"}, {"b", "c"}, {"d", "e"}});
+  CHECK(parse_jaas(Secret("a.B required\n user_a=\"x \\\"y\\\";\" b = c d='e' ;")).value() ==
+        JaasOptions{{"user_a", Secret("x \"y\";")}, {"b", Secret("c")}, {"d", Secret("e")}});
   for (const char* wrong : {"", "a.B;", "a.B required p=\"hidden\"", "a.B required p=\"hidden;",
                             "a.B required hidden;"})
-    CHECK(parse_jaas(wrong).error().detail.find("hidden") == std::string::npos);
-  CHECK(parse_jaas("a.B required; c.D required;").has_error());
+    CHECK(parse_jaas(Secret(wrong)).error().detail.find("hidden") == std::string::npos);
+  CHECK(parse_jaas(Secret("a.B required; c.D required;")).has_error());
 }
 
 TEST_CASE("sasl: a well-formed message is refused if it is one byte too long") {

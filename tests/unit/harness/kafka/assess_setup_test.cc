@@ -269,7 +269,7 @@ TEST_CASE("assess: an option supplies a value that a file leaves open") {
 }
 
 TEST_CASE("assess: no Kafka setting name looks like a misspelling of another") {
-  for (const std::string_view name : other_kafka_keys())
+  for (const std::string_view name : all_broker_keys())
     CHECK(assess::find_near_miss(Scope::broker, name) == nullptr);
   for (const char* name :
        {"metadata.max.idle.ms", "client.rack", "max.block.ms", "retry.backoff.max.ms"})

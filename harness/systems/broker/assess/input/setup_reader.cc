@@ -7,6 +7,7 @@
 #include <array>
 
 #include "base/text.h"
+#include "broker/config/kafka_keys.h"
 #include "broker/metadata/topic_name.h"
 #include "harness/faults/words.h"
 
@@ -305,6 +306,13 @@ void SetupReader::take_unknown(const Statement& statement, Scope scope) {
     (is_option ? open_ : misplaced_)[key] =
         problem_at(read_.sources.back().name, statement.line, what).detail;
     return;
+  }
+
+  // A broker in a container takes zookeeper.connect.
+  if (scope == Scope::broker && is_known_key(name) && name != "zookeeper.connect") {
+    if (const Result<KeyClass> known = accepted_class(name, statement.value); !known)
+      read_.refusals.push_back(
+          problem_at(read_.sources.back().name, statement.line, known.error().detail).detail);
   }
   if (name != "broker.rack")
     read_.setup.ignored.insert({scope, may_be_shown(scope, name) ? name : std::string(unnamed)});

@@ -31,6 +31,8 @@ struct ReadSetup {
   Setup setup;
   std::vector<Source> sources;
   bool knows_brokers = false;  // Whether the number of brokers is known.
+  /// Why Faultline's broker would not start with these settings. Apache Kafka may.
+  std::vector<std::string> refusals{};
 };
 
 class SetupReader {
