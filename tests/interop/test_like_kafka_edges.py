@@ -186,10 +186,10 @@ class Responses(unittest.TestCase):
         )
         self.assertEqual(self.client.produce("values", batch()), OK)
 
-    def test_a_broker_keeps_keys_that_it_does_not_know_and_hides_what_may_be_secret(self):
+    def test_a_broker_keeps_harmless_keys_and_hides_what_may_be_secret(self):
         for key, shown in (
             ("sasl.kerberos.min.time.before.relogin", "45000"),
-            ("listener.name.x.ssl.key.password", None),
+            ("listener.name.x.sasl.kerberos.kinit.cmd", None),
         ):
             self.assertEqual(self.client.alter(BROKER, "1", (key, SET, "45000")), OK)
             self.assertEqual(self.client.describe(BROKER, "1")[key]["value"], shown)
@@ -197,10 +197,8 @@ class Responses(unittest.TestCase):
             self.assertNotIn(key, self.client.describe(BROKER, "1"))
         for key in "node.id", "authorizer.class.name", "socket.send.buffer.bytes", "x" * 257:
             self.assertEqual(self.client.alter(BROKER, "1", (key, SET, "1")), INVALID_REQUEST, key)
-        self.assertEqual(
-            self.client.alter(BROKER, "1", *((f"x{index}", SET, "1") for index in range(101))),
-            INVALID_REQUEST,
-        )
+        many = [(f"listener.name.x{index}.num.network.threads", SET, "1") for index in range(101)]
+        self.assertEqual(self.client.alter(BROKER, "1", *many), INVALID_REQUEST)
 
 
 def stop_and_read_warnings(broker):
@@ -215,7 +213,7 @@ class Log(unittest.TestCase):
                 client.create("t", [("preallocate", "true"), ("retention.ms", "5")]),
                 client.alter(GROUP, "g", ("consumer.assignment.interval.ms", SET, "0")),
                 client.alter(
-                    BROKER, "1", ("x.password", SET, "secret"), ("log.retention.ms", SET, "5")
+                    BROKER, "1", ("metric.reporters", SET, "secret"), ("log.retention.ms", SET, "5")
                 ),
                 client.call(
                     33, 0, "[bs[ss]]b", [[[TOPIC, "t", [["segment.jitter.ms", "1"]]]], 0], "i[hsbs]"
@@ -234,7 +232,7 @@ class Log(unittest.TestCase):
                 for where, key in (
                     ("topic=t", "preallocate"),
                     ("group=g", "consumer.assignment.interval.ms"),
-                    ("broker=1", "x.password"),
+                    ("broker=1", "metric.reporters"),
                     ("topic=t", "segment.jitter.ms"),
                 )
             ],

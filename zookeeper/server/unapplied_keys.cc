@@ -144,7 +144,8 @@ constexpr std::array unapplied_rows{
         "nio.shutdownTimeout, bitHashCacheSize, intBufferStartingSizeBytes, "
         "maxGetChildrenResponseCacheSize, maxResponseCacheSize, maxInProcessingDeadWatchers, "
         "watchManagerName, watcherCleanIntervalInSeconds, watcherCleanThreadsNum, "
-        "watcherCleanThreshold, clientPortListenBacklog, clientTcpKeepAlive, enableEagerACLCheck",
+        "watcherCleanThreshold, clientPortListenBacklog, serverCnxnSocket, clientTcpKeepAlive, "
+        "enableEagerACLCheck",
         "the server has none of these threads, queues and buffers"},
     ForeignKeys{
         KeyEffect::harmless,

@@ -269,7 +269,7 @@ def settings(d):
     foreign = dict(
         resource_type=BROKER,
         resource_name="1",
-        configuration_keys=["x.password", "sasl.kerberos.ticket.renew.jitter"],
+        configuration_keys=["sasl.kerberos.ticket.renew.jitter"],
     )
     for operation in (SET, DELETE):
         changes = [

@@ -1,0 +1,20 @@
+"""Reads the classes of the keys from the program's reference of settings."""
+
+import functools
+import re
+
+from support.program import faultline
+
+
+@functools.cache
+def sections():
+    """Returns the keys in the first column of each section, by its title."""
+    found = {}
+    for section in faultline("reference", "settings").stdout.split("\n## ")[1:]:
+        cells = re.findall(r"^\| (`.*?`) \|", section, re.MULTILINE)
+        found[section.split("\n")[0]] = set(re.findall("`([^`]+)`", " ".join(cells)))
+    return found
+
+
+def keys_in(*titles):
+    return {key for title in titles for key in sections().get(title, ())}
