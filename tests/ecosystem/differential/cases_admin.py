@@ -283,7 +283,7 @@ def settings(d):
             resources=[foreign | {"configs": changes}],
         )
         d.until(
-            lambda response: ("x.password" in str(response)) == (operation == SET),
+            lambda response: ("0.5" in str(response)) == (operation == SET),
             "DescribeConfigs",
             4,
             resources=[foreign],

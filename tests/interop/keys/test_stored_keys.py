@@ -4,8 +4,9 @@ import re
 import shutil
 from pathlib import Path
 
-from broker import Broker
 from support.program import ROOT, faultline
+
+from broker import Broker
 
 NOT_IN_FORCE = {
     "1": {
@@ -33,7 +34,9 @@ def test_stored_keys_that_no_broker_applies_are_named_and_can_be_deleted():
     with broker:
         read = "consume", "orders", "--from", "earliest", "--count", "1", "-b", broker.address
         assert faultline(*read).stdout == "kept\n"
-        shown = dict(re.findall(r"^([^=]+)=(\S*)", config(broker, "get", "broker", "1"), re.M))
+        shown = dict(
+            re.findall(r"^([^=]+)=(\S*)", config(broker, "get", "broker", "1"), re.MULTILINE)
+        )
         assert {key: shown[key] for key in all_keys & set(shown)} == {
             "sasl.enabled.mechanisms": "SCRAM-SHA-512"
         }

@@ -57,12 +57,27 @@ def test_harmless_keys_are_accepted_and_unknown_ones_are_not(apache_keys, folder
 
 @pytest.mark.parametrize(
     "line",
-    """requireClientAuthScheme=sasl sessionRequireClientSASLAuth=TRUE enforce.auth.enabled=true
-    enforce.auth.schemes=digest quorum.auth.enableSasl=true quorum.auth.serverRequireSasl=true
-    quorum.auth.learnerRequireSasl=true sslQuorum=true ssl.clientHostnameVerification=true
-    ssl.crl=true ssl.context.supplier.class=a.B DigestAuthenticationProvider.enabled=false
-    DigestAuthenticationProvider.digestAlg=SHA256 authProvider.1=com.example.X509AuthenticationProvider
-    ensembleAuthName=a audit.enable=true db.autocreate=false oraclePath=a group.1=1:2""".split(),
+    [
+        "requireClientAuthScheme=sasl",
+        "sessionRequireClientSASLAuth=TRUE",
+        "enforce.auth.enabled=true",
+        "enforce.auth.schemes=digest",
+        "quorum.auth.enableSasl=true",
+        "quorum.auth.serverRequireSasl=true",
+        "quorum.auth.learnerRequireSasl=true",
+        "sslQuorum=true",
+        "ssl.clientHostnameVerification=true",
+        "ssl.crl=true",
+        "ssl.context.supplier.class=a.B",
+        "DigestAuthenticationProvider.enabled=false",
+        "DigestAuthenticationProvider.digestAlg=SHA256",
+        "authProvider.1=com.example.X509AuthenticationProvider",
+        "ensembleAuthName=a",
+        "audit.enable=true",
+        "db.autocreate=false",
+        "oraclePath=a",
+        "group.1=1:2",
+    ],
 )
 def test_a_protection_that_the_server_lacks_stops_its_start(line, folder):
     assert f"zoo.cfg:1: {line.split('=')[0]}: " in complaint(line)

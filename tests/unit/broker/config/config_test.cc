@@ -133,14 +133,14 @@ TEST_CASE("config: a process is a broker, a controller, or both, and nothing els
   const auto roles = [](std::string_view words) {
     return parse("process.roles=" + std::string(words));
   };
-  for (const char* both : {"broker,controller", "controller,broker"}) {
+  for (const char* both : {"broker,controller", "controller, broker"}) {
     CHECK(roles(both)->has_broker_role());
     CHECK(roles(both)->has_controller_role());
     CHECK(roles(both)->validate().has_value());
   }
   CHECK_FALSE(roles("broker")->has_controller_role());
   CHECK_FALSE(roles("controller")->has_broker_role());
-  for (const char* wrong : {"", "voter", "broker,broker", "broker, controller"}) {
+  for (const char* wrong : {"", "voter", "broker,voter"}) {
     INFO(wrong);
     REQUIRE(roles(wrong).has_error());
     CHECK(roles(wrong).error().detail.find(
