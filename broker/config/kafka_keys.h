@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/foreign_keys.h"
 #include "base/result.h"
+#include "base/settings/foreign_keys.h"
 #include "broker/config/broker_config.h"
 #include "broker/metadata/records.h"
 

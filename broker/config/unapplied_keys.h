@@ -5,7 +5,7 @@
 
 #include <span>
 
-#include "base/foreign_keys.h"
+#include "base/settings/foreign_keys.h"
 
 namespace faultline {
 

@@ -6,7 +6,7 @@
 
 #include <span>
 
-#include "base/foreign_keys.h"
+#include "base/settings/foreign_keys.h"
 
 namespace faultline::zookeeper {
 
