@@ -8,10 +8,10 @@
 #include <algorithm>
 #include <array>
 
-#include "base/text.h"
 #include "tls/fitness.h"
 #include "tls/material.h"
 #include "tls/names.h"
+#include "tls/suites.h"
 
 namespace faultline::tls {
 namespace {
@@ -22,56 +22,11 @@ constexpr TracePoint reload_refused{"tls.reload_refused", TraceLevel::warning};
 // The files in which Debian, Red Hat and Alpine keep the machine's trusted certificate authorities.
 constexpr std::array machine_authorities{"/etc/ssl/certs/ca-certificates.crt",
                                          "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/cert.pem"};
-// AES-128 is first because it costs the least processor time.
-constexpr std::string_view default_suites =
-    "TLS_AES_128_GCM_SHA256,TLS_AES_256_GCM_SHA384,TLS_CHACHA20_POLY1305_SHA256,"
-    "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,"
-    "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384,TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384,"
-    "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256,TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256";
 constexpr long peer_chain_bytes_max = 32 << 10;
 
 Error refusal(std::string why) {
   ERR_clear_error();
   return {Errc::invalid_argument, std::move(why)};
-}
-
-/// As in Java, a version of TLS is off if none of its suites is listed.
-Result<> set_protocols(SSL_CTX* context, const Settings& settings) {
-  std::string suites_12;
-  std::string suites_13;
-  for (const std::string_view suite :
-       list_items(settings.cipher_suites.empty() ? default_suites : settings.cipher_suites)) {
-    const std::string name = OPENSSL_cipher_name(std::string(suite).c_str());
-    if (name == "(NONE)" || suite.find("_anon_") != std::string_view::npos)
-      return refusal(fmt::format(
-          "cipher suite '{}' is not supported; expected a name such as TLS_AES_128_GCM_SHA256",
-          suite));
-    // OpenSSL uses the standard name for a TLS 1.3 suite, but its own name for an older suite.
-    std::string& suites = name == suite ? suites_13 : suites_12;
-    suites += (suites.empty() ? "" : ":") + name;
-  }
-
-  bool has_12 = false;
-  bool has_13 = false;
-  for (const std::string_view protocol : list_items(settings.protocols)) {
-    has_12 |= protocol == "TLSv1.2" && !suites_12.empty();
-    has_13 |= protocol == "TLSv1.3" && !suites_13.empty();
-    // Old configurations list the versions before 1.2, which Java has turned off too.
-    if (protocol != "TLSv1.2" && protocol != "TLSv1.3" && protocol != "TLSv1.1" &&
-        protocol != "TLSv1")
-      return refusal(
-          fmt::format("protocol '{}' is not supported; expected TLSv1.2 or TLSv1.3", protocol));
-  }
-  if (!has_12 && !has_13)
-    return refusal("neither TLSv1.2 nor TLSv1.3 is enabled with one of its cipher suites");
-
-  SSL_CTX_set_min_proto_version(context, has_12 ? TLS1_2_VERSION : TLS1_3_VERSION);
-  SSL_CTX_set_max_proto_version(context, has_13 ? TLS1_3_VERSION : TLS1_2_VERSION);
-  const bool suites_accepted =
-      SSL_CTX_set_ciphersuites(context, suites_13.c_str()) == 1 &&
-      (!has_12 || SSL_CTX_set_cipher_list(context, suites_12.c_str()) == 1);
-  if (!suites_accepted) return refusal("the cipher suites cannot be used: " + take_error_reason());
-  return {};
 }
 
 /// Loads the private key and the certificate chain. The certificate that matches the key is moved
@@ -217,6 +172,7 @@ Result<std::shared_ptr<const Material>> Context::load(const Settings& contents) 
   TRY(set_protocols(context, contents));
 
   if (contents.key.is_given() || contents.chain.is_given()) TRY(set_identity(material));
+  if (role_ == Role::server) TRY(keep_working_versions(material));
   if (contents.trust.is_given()) {
     X509_STORE* const store = SSL_CTX_get_cert_store(context);
     // As in Java, every certificate in the trust store is trusted, even if it is not a root
@@ -248,6 +204,8 @@ Result<std::unique_ptr<Stream>> Context::connect(std::unique_ptr<Stream> stream,
   return std::unique_ptr<Stream>(std::move(secured));
 }
 
+Result<> Context::check_client(TlsStream& stream) const { return stream.check_client(material_); }
+
 Result<> Context::check(const Settings& settings) const {
   const Settings contents = TRY(with_contents(settings));
   if (contents != material_->settings) TRY(load_successor(contents));
@@ -270,6 +228,25 @@ void Context::refresh(const Settings& settings, std::string_view owner) {
                                      {"effect", "the present certificates stay in use"}});
   }
   last_refusal_ = refreshed.error().detail;
+  if (!refreshed) refresh_trust(settings.trust, owner);
+}
+
+/// Loads only the trust store, so that a key store with a defect keeps no authority trusted.
+void Context::refresh_trust(const Source& trust, std::string_view owner) {
+  const Result<Source> content = with_content(env_.secrets, trust);
+  if (!content || !trust.is_given() || *content == material_->settings.trust) return;
+  Settings contents = material_->settings;
+  contents.trust = *content;
+  const Result<std::shared_ptr<const Material>> next = load_successor(contents);
+  if (!next) return;
+  material_ = *next;
+  env_.trace.emit(reloaded, {{"of", owner}, {"only", "the trust store"}});
+}
+
+bool Context::has_trust_store_of(const Settings& settings) const {
+  const Source& loaded = material_->settings.trust;
+  const Source& named = settings.trust;
+  return loaded.path == named.path && (!named.path.empty() || loaded.text == named.text);
 }
 
 std::optional<NextStart> Context::next_start(const Settings& settings) const {

@@ -48,13 +48,20 @@ class Context {
   Result<std::unique_ptr<Stream>> connect(std::unique_ptr<Stream> stream, const std::string& host,
                                           Time deadline) const;
 
+  /// Checks that the present trust store accepts the certificate of a stream from accept(). It may
+  /// have changed since that call. Requires: the handshake has succeeded. Errors: invalid_argument.
+  Result<> check_client(TlsStream& stream) const;
+  /// Returns whether the trust store in use is from the file or the text that `settings` name.
+  bool has_trust_store_of(const Settings& settings) const;
+
   /// Checks whether refresh() would accept these settings and their files.
   /// Errors: as open(); also if the new certificate is not valid now, lacks a name that the current
   /// certificate has, or fails a check of the peers that the current certificate passes.
   Result<> check(const Settings& settings) const;
   /// Reads the files again. If the files or the settings have changed and pass check(), new
-  /// connections use them. Open connections are not affected. Changes and refusals are logged under
-  /// the name `owner`; a repeated refusal is logged only once.
+  /// connections use them. Open connections are not affected. A new trust store is also used if
+  /// only the key store is refused. Changes and refusals are logged under the name `owner`; a
+  /// repeated refusal is logged only once.
   void refresh(const Settings& settings, std::string_view owner);
 
   /// Reads the files of `settings`. Returns nothing if this context uses just these.
@@ -81,6 +88,7 @@ class Context {
   Result<Settings> with_contents(Settings settings) const;
   Result<std::shared_ptr<const Material>> load(const Settings& contents) const;
   Result<std::shared_ptr<const Material>> load_successor(const Settings& contents) const;
+  void refresh_trust(const Source& trust, std::string_view owner);
 
   // These members never change.
   const Env env_;

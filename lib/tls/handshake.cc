@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "tls/fitness.h"
 #include "tls/material.h"
 #include "tls/names.h"
 #include "tls/stream.h"
@@ -154,6 +155,28 @@ Result<> TlsStream::name_client() {
   if (client_name_) return {};
   return Error(Errc::invalid_argument,
                fmt::format("none of ssl.principal.mapping.rules matches {:.200}", subject));
+}
+
+Result<> TlsStream::check_client(const std::shared_ptr<const Material>& present) {
+  if (!client_name_ || present == trusted_by_) return {};
+  Certificates chain;
+  chain.emplace_back(SSL_get1_peer_certificate(session_), X509_free);
+  const STACK_OF(X509)* const others = SSL_get_peer_cert_chain(session_);
+  for (int i = 0; i < sk_X509_num(others); ++i) {
+    X509_up_ref(sk_X509_value(others, i));
+    chain.emplace_back(sk_X509_value(others, i), X509_free);
+  }
+
+  // As in Kafka, a connection outlives the expiry of its certificate.
+  const std::string why = why_distrusted(*present, chain, Role::client, std::nullopt);
+  if (!why.empty()) {
+    return Error(
+        Errc::invalid_argument,
+        fmt::format("the trust store has changed, and refuses the certificate of {:.200}: {}",
+                    subject_of(*chain.front()), why));
+  }
+  trusted_by_ = present;
+  return {};
 }
 
 Result<> TlsStream::establish(Time deadline, const Charge& charge) {

@@ -45,6 +45,8 @@ class TlsStream final : public Stream {
   /// Returns the name that the principal rules derive from the client's certificate, if the client
   /// presented one.
   const std::optional<std::string>& client_name() const { return client_name_; }
+  /// Called by Context::check_client().
+  Result<> check_client(const std::shared_ptr<const Material>& present);
 
   /// A record that fails verification causes connection_reset. If the inner stream ends between two
   /// records, that counts as a normal end. Many clients send no close_notify, and our protocols
@@ -77,6 +79,8 @@ class TlsStream final : public Stream {
   // These members change, and exist only in memory.
   ssl_st* session_ = nullptr;
   std::optional<std::string> client_name_;
+  /// The last material whose trust store has accepted the client.
+  std::shared_ptr<const Material> trusted_by_ = material_;
   bool is_plaintext_ = false;  // Settings::allows_plaintext
   bool is_reset_ = false;
   bool is_broken_ = true;  // This flag is also true until the handshake has succeeded.
