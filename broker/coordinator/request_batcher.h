@@ -43,6 +43,7 @@ inline constexpr Lanes marker_lanes{/*first=*/3, /*count=*/3};
 inline constexpr Lanes marker_retry_lanes{/*first=*/6, /*count=*/1};
 inline constexpr Lanes share_state_lanes{/*first=*/7, /*count=*/5};
 inline constexpr int dead_letter_lane = 12;
+inline constexpr int metadata_progress_lane = 13;
 
 template <class Item>
 class RequestBatcher {

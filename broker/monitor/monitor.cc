@@ -118,6 +118,10 @@ std::string BrokerMonitor::why_not_ready(Broker& broker, const Event& stop) cons
                ? ""
                : "the metadata quorum has no leader";
 
+  if (broker.tls().lacks_trust_store())
+    return "the broker cannot load a trust store that the metadata name. Fix: repair the file of "
+           "`tls.trust_store_missing` in its log";
+
   // The controller adds less than two heartbeat intervals to a session.
   const std::chrono::milliseconds session(config_.broker_session_timeout_ms +
                                           2 * config_.broker_heartbeat_interval_ms);

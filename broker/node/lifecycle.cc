@@ -70,6 +70,7 @@ void Lifecycle::begin_incarnation() {
        ++byte) {
   }
   fenced_ = true;
+  session_began_.reset();
   active_.reset();
 }
 
@@ -127,7 +128,8 @@ Result<bool> Lifecycle::heartbeat() {
   request.broker_epoch = epoch_;
   told_applied_ = reports_.applied();
   request.current_metadata_offset = told_applied_;
-  request.want_fence = failure.has_value() || stays_fenced_;
+  const bool cannot_serve = caught_up(told_applied_) && cannot_serve_();
+  request.want_fence = failure.has_value() || stays_fenced_ || cannot_serve;
   request.want_shut_down = leaving_ && !failure;
   request.is_cordoned = reports_.is_cordoned();
   for (const TopicIdPartition& wanted : log_ends_wanted_) {
@@ -143,7 +145,8 @@ Result<bool> Lifecycle::heartbeat() {
                                 .former_end_offset = former.offset});
   }
 
-  const Time deadline = after(env_.clock.now(), failure ? resignation_timeout : times_.timeout);
+  const Time sent = env_.clock.now();
+  const Time deadline = after(sent, failure ? resignation_timeout : times_.timeout);
   const Result<BrokerHeartbeatResponse> response = channel_.call(request, deadline);
   if (failure) {
     env_.trace.emit(disk_failed_point,
@@ -165,6 +168,9 @@ Result<bool> Lifecycle::heartbeat() {
   }
 
   heard_ = env_.clock.now();
+  session_began_ = in_session_since().value_or(heard_);
+  if (response->is_fenced) session_began_.reset();
+  session_renewed_ = sent;
   if (fenced_ != response->is_fenced) {
     fenced_ = response->is_fenced;
     env_.trace.emit(standing_changed, {{"fenced", fenced_}});
@@ -182,10 +188,17 @@ Result<bool> Lifecycle::heartbeat() {
     return log && !log->former_end;
   });
 
-  const bool awaits_unfencing = fenced_ && !stays_fenced_;
+  const bool awaits_unfencing = fenced_ && !stays_fenced_ && !cannot_serve;
   const bool eager = awaits_unfencing || can_report_log_end || (leaving_ && !may_go_.is_set());
   TRY(wait_for_next(eager ? std::min(eager_pause, times_.interval) : times_.interval));
   return true;
+}
+
+// A session lasts longer than one interval and one timeout, which is half of a session.
+std::optional<Time> Lifecycle::in_session_since() const {
+  const bool may_have_expired =
+      env_.clock.now() >= after(session_renewed_, times_.interval + times_.timeout);
+  return may_have_expired ? std::nullopt : session_began_;
 }
 
 void Lifecycle::carried_out(std::int64_t applied) {

@@ -82,6 +82,8 @@ class Lifecycle {
   void stay_fenced(bool is_wanted) {
     if (std::exchange(stays_fenced_, is_wanted) != is_wanted) hurry_.set();
   }
+  /// Like stay_fenced(), but asks `holds` before each heartbeat, once the broker has caught up.
+  void stay_fenced_while(std::function<bool()> holds) { cannot_serve_ = std::move(holds); }
   /// Records the quorum's current term. The controller of a new term gets a heartbeat at once.
   void follow_term(raft::Term term);
   /// Asks to leave, and waits until the controller agrees, the deadline passes, or no controller
@@ -90,6 +92,9 @@ class Lifecycle {
 
   metadata::BrokerEpoch epoch() const { return epoch_; }
   bool fenced() const { return fenced_; }
+  /// Returns since when the controller cannot have fenced this broker, or nothing if it may be
+  /// fenced now. Unlike fenced(), this is right directly after a pause of the process.
+  std::optional<Time> in_session_since() const;
   /// Suspends until this incarnation has applied the metadata up to its first registration.
   /// Errors: timed_out, cancelled.
   Result<> wait_caught_up(Time deadline) { return has_caught_up_.wait(deadline); }
@@ -118,6 +123,9 @@ class Lifecycle {
   raft::Term term_;
   bool fenced_ = true;
   bool stays_fenced_ = false;
+  std::function<bool()> cannot_serve_ = [] { return false; };
+  std::optional<Time> session_began_;
+  Time session_renewed_{};  // When the last heartbeat was sent that got a response.
   bool leaving_ = false;
   Time heard_{};  // The time of the last response from a controller.
   /// The number of applied records that the last heartbeat reported.

@@ -1,5 +1,7 @@
 #include "broker/node/listener_tls.h"
 
+#include <algorithm>
+
 #include "base/text.h"
 #include "broker/config/listeners.h"
 #include "runtime/sync.h"
@@ -10,6 +12,7 @@ namespace {
 constexpr TracePoint plaintext_allowed{"tls.plaintext_allowed", TraceLevel::warning};
 constexpr TracePoint connect_refused{"tls.connect_failed", TraceLevel::warning};
 constexpr TracePoint unfit_certificate{"tls.unfit_certificate", TraceLevel::warning};
+constexpr TracePoint trust_store_missing{"tls.trust_store_missing", TraceLevel::error};
 constexpr TracePoint quorum_port_open{"auth.quorum_port_open", TraceLevel::warning};
 
 Error listener_error(const std::string& listener, const Error& error) {
@@ -160,8 +163,46 @@ Result<> ListenerTls::run() {
 
 // Store settings accept any text, so tls_settings_of() succeeds as it did in open().
 void ListenerTls::refresh() {
-  for (const auto& [listener, context] : contexts_)
-    context->refresh(*tls_settings_of(config_, listener, values()), listener);
+  followed_records_ = image_.applied();
+  followed_values_ = values();
+  for (const auto& [listener, context] : contexts_) {
+    const tls::Settings named = *tls_settings_of(config_, listener, values());
+    context->refresh(named, listener);
+    if (!asks_for_certificates(listener) || context->has_trust_store_of(named)) {
+      without_trust_store_.erase(listener);
+    } else if (without_trust_store_.insert(listener).second) {
+      env_.trace.emit(trust_store_missing,
+                      {{"listener", listener},
+                       {"files", tls::files_of({.trust = named.trust})},
+                       {"effect", "this listener serves no client with a certificate"},
+                       {"fix", "repair that trust store, which the cluster's metadata name"}});
+    }
+  }
+}
+
+void ListenerTls::follow_metadata() {
+  if (std::exchange(followed_records_, image_.applied()) == image_.applied()) return;
+  if (values() != followed_values_) refresh();
+}
+
+Result<> ListenerTls::check_client(const std::string& listener, tls::TlsStream& stream) {
+  follow_metadata();
+  if (without_trust_store_.contains(listener))
+    return Error(Errc::invalid_argument, "the trust store that the metadata name is not loaded");
+  return context_of(listener)->check_client(stream);
+}
+
+bool ListenerTls::lacks_trust_store() {
+  if (!is_used()) return false;
+  follow_metadata();
+  return std::ranges::any_of(without_trust_store_, [this](const std::string& listener) {
+    return listener != controller_listener_name(config_);
+  });
+}
+
+bool ListenerTls::asks_for_certificates(const std::string& listener) const {
+  const tls::Context* const context = context_of(listener);
+  return context != nullptr && context->settings().client_auth != tls::ClientAuth::none;
 }
 
 Result<> ListenerTls::check(const metadata::ConfigValues& values) const {

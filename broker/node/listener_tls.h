@@ -3,7 +3,8 @@
 //
 // A listener uses the settings that the node was started with. This node's settings in the metadata
 // override them for the key store and the trust store (KIP-226). The files are read again every few
-// seconds.
+// seconds. While a listener cannot load the trust store that the metadata name, it serves no client
+// with a certificate. Other nodes still get through, because they prove the cluster key.
 #pragma once
 
 #include <map>
@@ -39,6 +40,15 @@ class ListenerTls {
   Result<> run();
   /// Applies the settings and files that have changed, if they are valid.
   void refresh();
+  /// Calls refresh() if this node's settings in the metadata have changed since its last call.
+  void follow_metadata();
+  /// Checks a client's certificate against the trust store that the settings name now. Requires:
+  /// `stream` is of that listener, and its handshake has succeeded. Errors: invalid_argument.
+  Result<> check_client(const std::string& listener, tls::TlsStream& stream);
+  /// Returns whether a listener for clients cannot load the trust store that it needs to serve
+  /// them.
+  bool lacks_trust_store();
+  bool asks_for_certificates(const std::string& listener) const;
   /// Checks that refresh() would accept `values` as this node's settings in the metadata. Errors:
   /// invalid_argument.
   Result<> check(const metadata::ConfigValues& values) const;
@@ -75,6 +85,11 @@ class ListenerTls {
   std::set<std::string> listeners_;  // With or without TLS.
   std::map<std::string, std::unique_ptr<tls::Context>> contexts_;
   bool is_quorum_port_open_ = false;
+  // These members change, and exist only in memory.
+  std::int64_t followed_records_ = -1;
+  metadata::ConfigValues followed_values_;
+  /// The listeners that ask for certificates, and do not use the trust store of their settings.
+  std::set<std::string> without_trust_store_;
 };
 
 }  // namespace faultline

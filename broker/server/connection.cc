@@ -43,11 +43,12 @@ Admission::Proof proof_for(const RequestStarter& starter) {
 }  // namespace
 
 Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter,
-                       Admission& admission, ConnectionLimits limits, std::string listener,
-                       SaslListener* sasl)
+                       ClientGate& gate, Admission& admission, ConnectionLimits limits,
+                       std::string listener, SaslListener* sasl)
     : env_(env),
       stream_(std::move(stream)),
       starter_(starter),
+      gate_(gate),
       admission_(admission),
       limits_(limits),
       seat_(admission, *stream_, proof_for(starter)),
@@ -116,6 +117,7 @@ Result<> Connection::begin_tls(tls::TlsStream& secure) {
   });
   may_be_cancelled_ = false;
   if (secured && !login_) seat_.log_in();
+  if (secured && secure.client_name()) certified_ = &secure;
   if (secured && secure.client_name() && !login_)
     caller_.principal = "User:" + *secure.client_name();
   return secured;
@@ -177,8 +179,31 @@ bool Connection::taken_over(Frame& first) {
   return taken;
 }
 
+/// Makes sure that the peer's certificate, and a login that `frame` is part of, are checked against
+/// the current metadata. Suspends.
+Result<> Connection::pass_gate(const Slice& frame) {
+  // Without a required key, the quorum's port cannot tell a client from a node that it needs.
+  if (admitted_ || (caller_.is_node && starter_.is_for_nodes())) return {};
+  const bool asks_for_versions = asks_for(protocol::ApiKey::api_versions, frame);
+  const bool logs_in =
+      login_ && (login_->has_principal() ? asks_for(protocol::ApiKey::sasl_handshake, frame)
+                                         : !asks_for_versions);
+  const bool shows_certificate = certified_ != nullptr && !has_passed_gate_ &&
+                                 !(asks_for_versions && gate_.has_other_history());
+  if (logs_in || shows_certificate) {
+    may_be_cancelled_ = true;
+    const Result<> is_current = gate_.wait_for_credentials();
+    may_be_cancelled_ = false;
+    TRY(is_current);
+    has_passed_gate_ = true;
+  }
+  return certified_ == nullptr ? Result<>()
+                               : gate_.check_certificate(caller_.listener, *certified_);
+}
+
 /// Starts a request. On a SASL listener, `login_` sees the frame first and may handle it itself.
 Result<FinishRequest> Connection::start(const Slice& frame) {
+  TRY(pass_gate(frame));
   if (!login_) return starter_.start(frame, caller_);
   const bool had_principal = login_->has_principal();
   may_be_cancelled_ = true;

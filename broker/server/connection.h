@@ -23,6 +23,7 @@
 #include "base/result.h"
 #include "base/slice.h"
 #include "broker/server/admission.h"
+#include "broker/server/client_gate.h"
 #include "broker/server/handlers/caller.h"
 #include "broker/server/login.h"
 #include "broker/server/request_reader.h"
@@ -50,7 +51,7 @@ struct ConnectionLimits {
 class Connection {
  public:
   /// `sasl` is nullptr if the listener has no login.
-  Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter,
+  Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter& starter, ClientGate& gate,
              Admission& admission, ConnectionLimits limits, std::string listener,
              SaslListener* sasl);
 
@@ -74,6 +75,7 @@ class Connection {
   Result<std::optional<Frame>> next_frame_unmuted();
   Result<std::optional<Frame>> first_frame();
   bool taken_over(Frame& first);
+  Result<> pass_gate(const Slice& frame);
   Result<FinishRequest> start(const Slice& frame);
   Result<> read_requests();
   Result<> send_responses();
@@ -86,6 +88,7 @@ class Connection {
   Env& env_;
   const std::unique_ptr<Stream> stream_;
   RequestStarter& starter_;
+  ClientGate& gate_;
   Admission& admission_;
   Meters* const meters_ = starter_.meters();
   const ConnectionLimits limits_;
@@ -93,7 +96,9 @@ class Connection {
   Admission::Seat seat_;
   quorum::Authenticator::Admitted admitted_;  // This member is set if the peer is a node.
   Caller caller_;
-  std::optional<Login> login_;  // The login state of a client on a SASL listener.
+  std::optional<Login> login_;           // The login state of a client on a SASL listener.
+  tls::TlsStream* certified_ = nullptr;  // This is `stream_`, if the peer has shown a certificate.
+  bool has_passed_gate_ = false;
   RequestReader frames_;
   Channel<InFlight> in_flight_;
   bool may_be_cancelled_ = false;  // This flag is true while the reading fiber waits for a frame.

@@ -27,8 +27,13 @@ constexpr Duration linger_time = 1s;
 }  // namespace
 
 ConnectionServer::ConnectionServer(Env& env, const BrokerConfig& config, RequestStarter& starter,
-                                   Admission& admission)
-    : env_(env), config_(config), starter_(starter), admission_(admission), serving_(env.tasks) {}
+                                   ClientGate& gate, Admission& admission)
+    : env_(env),
+      config_(config),
+      starter_(starter),
+      gate_(gate),
+      admission_(admission),
+      serving_(env.tasks) {}
 
 Result<Endpoint> ConnectionServer::listen(const std::string& name, const Endpoint& endpoint,
                                           const ListenerTls& tls) {
@@ -58,6 +63,10 @@ Result<> ConnectionServer::run() {
 }
 
 Result<> ConnectionServer::accept_from(const NamedListener& listener) {
+  // The quorum's port cannot wait, because the metadata arrive through it.
+  while (!stopping_ && !starter_.is_for_nodes() && TRY(gate_.defers_handshakes(listener.name))) {
+  }
+
   while (!stopping_) {
     Result<std::unique_ptr<Stream>> accepted = listener.socket->accept(no_deadline);
     if (accepted) {
@@ -86,8 +95,8 @@ void ConnectionServer::serve(std::unique_ptr<Stream> stream, const NamedListener
         if (stopping_) return;
         tls::TlsStream* const secure =
             listener.tls != nullptr ? listener.tls->accept(*held) : nullptr;
-        Connection connection(env_, std::move(*held), starter_, admission_, limits(), listener.name,
-                              listener.sasl.get());
+        Connection connection(env_, std::move(*held), starter_, gate_, admission_, limits(),
+                              listener.name, listener.sasl.get());
 
         const std::uint64_t number = next_connection_++;
         connections_.emplace(number, &connection);

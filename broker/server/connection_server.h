@@ -19,7 +19,7 @@ namespace faultline {
 class ConnectionServer {
  public:
   /// All arguments must outlive this object.
-  ConnectionServer(Env& env, const BrokerConfig& config, RequestStarter& starter,
+  ConnectionServer(Env& env, const BrokerConfig& config, RequestStarter& starter, ClientGate& gate,
                    Admission& admission);
 
   /// Binds one more listener. Call it before run(). Returns: the listener's address, with the
@@ -53,6 +53,7 @@ class ConnectionServer {
   Env& env_;
   const BrokerConfig& config_;
   RequestStarter& starter_;
+  ClientGate& gate_;
   Admission& admission_;
   // These members change, and exist only in memory.
   std::vector<NamedListener> listeners_;

@@ -139,24 +139,6 @@ Result<FinishRequest> start_versions(ControllerCall call) {
 
 }  // namespace
 
-// A node without the broker role has no registration to wait for. It has caught up when it has
-// applied an entry of the current leader and all entries that it knows to be committed.
-Result<const metadata::ClusterImage*> ControllerDispatcher::current_metadata() {
-  if (caught_up_) return &broker_.image();
-  const auto follows_leader = [&core = broker_.quorum().core(),
-                               &applied = broker_.metadata().position()] {
-    return core.leader() && applied.term == core.term() && applied.index >= core.commit_index();
-  };
-  const Time deadline = after(clock_.now(), 1s);
-  const Result<> waited = broker_.config().has_broker_role()
-                              ? broker_.wait_caught_up(deadline)
-                              : broker_.metadata().wait_until(follows_leader, deadline);
-  if (!waited)
-    return Error(waited.error().code, "the controller has not caught up with the metadata yet");
-  caught_up_ = true;
-  return &broker_.image();
-}
-
 Result<FinishRequest> ControllerDispatcher::start(const Slice& frame, Caller& caller) {
   return start_call(controller_apis, ControllerContext{broker_, decisions_, caller}, frame);
 }
@@ -177,7 +159,8 @@ ControllerServer::ControllerServer(Env& env, Broker& broker, Admission& admissio
     : broker_(broker),
       decisions_(env.tasks),
       dispatcher_(env.clock, broker, decisions_),
-      connections_(env, broker.config(), dispatcher_, admission) {}
+      gate_(env, broker),
+      connections_(env, broker.config(), dispatcher_, gate_, admission) {}
 
 Result<> ControllerServer::listen() {
   const Endpoint endpoint = TRY(broker_.config().controller_listen_endpoint());

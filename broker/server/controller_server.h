@@ -21,7 +21,7 @@ class ControllerDispatcher final : public RequestStarter {
   Meters* meters() override { return broker_.meters(); }
   bool trusts_all_peers() const override { return broker_.config().trusts_all_peers(); }
   bool is_for_nodes() const override { return true; }
-  Result<const metadata::ClusterImage*> current_metadata() override;
+  Result<const metadata::ClusterImage*> current_metadata() override { return &broker_.image(); }
   /// Errors: unsupported (an API or version that is not served here), malformed, truncated: the
   /// connection is to be closed.
   Result<FinishRequest> start(const Slice& frame, Caller& caller) override;
@@ -31,7 +31,6 @@ class ControllerDispatcher final : public RequestStarter {
   const Clock& clock_;
   Broker& broker_;
   TaskGroup& decisions_;
-  bool caught_up_ = false;
 };
 
 class ControllerServer {
@@ -53,6 +52,7 @@ class ControllerServer {
   // These members change, and exist only in memory.
   TaskGroup decisions_;
   ControllerDispatcher dispatcher_;
+  ClientGate gate_;
   ConnectionServer connections_;
 };
 

@@ -50,9 +50,8 @@ class RequestStarter {
   virtual bool is_for_nodes() const { return false; }
   /// Behaves like Broker::meters().
   virtual Meters* meters() = 0;
-  /// Returns the cluster's metadata, after waiting for everything that was committed before this
-  /// process started. An older image could still contain deleted users. Suspends. Errors:
-  /// timed_out, cancelled.
+  /// Returns the metadata for a login. Requires: ClientGate::wait_for_credentials() has succeeded.
+  /// Suspends. Errors: timed_out, cancelled.
   virtual Result<const metadata::ClusterImage*> current_metadata() = 0;
   /// Counts a client's connection against the connection rate limits, unless it is already counted.
   /// Suspends.

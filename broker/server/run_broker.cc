@@ -16,7 +16,10 @@ Result<> serve(Env& env, Broker& broker, BrokerMonitor& monitor, Event& stop,
   Admission admission(env, broker.config_in_force());
   BrokerServer server(env, broker, admission);
   std::optional<ControllerServer> controllers;
-  if (broker.config().has_broker_role()) TRY(server.listen());
+  if (broker.config().has_broker_role()) {
+    broker.lifecycle().stay_fenced_while([&broker] { return broker.tls().lacks_trust_store(); });
+    TRY(server.listen());
+  }
   if (!broker.config().is_alone() && broker.config().has_controller_role())
     TRY(controllers.emplace(env, broker, admission).listen());
 

@@ -5,7 +5,8 @@ namespace faultline {
 BrokerServer::BrokerServer(Env& env, Broker& broker, Admission& admission)
     : broker_(broker),
       dispatcher_(env, broker),
-      connections_(env, broker.config_in_force(), dispatcher_, admission) {}
+      gate_(env, broker),
+      connections_(env, broker.config_in_force(), dispatcher_, gate_, admission) {}
 
 Result<> BrokerServer::listen() {
   for (std::size_t i = 0; i < broker_.listeners().size(); ++i) {

@@ -26,6 +26,7 @@ class BrokerServer {
   Broker& broker_;
   // These members change, and exist only in memory.
   Dispatcher dispatcher_;
+  ClientGate gate_;
   ConnectionServer connections_;
 };
 

@@ -1,6 +1,10 @@
 #include "broker/server/handlers/forward.h"
 
+#include <fmt/format.h>
+
 #include "broker/catalog/bugs.h"
+#include "broker/client/software.h"
+#include "broker/coordinator/request_batcher.h"
 
 namespace faultline {
 namespace {
@@ -8,6 +12,17 @@ namespace {
 // When the broker stops, a request in progress gets this long to finish. In a healthy cluster a
 // request takes milliseconds.
 constexpr Duration timeout_at_stop = 2s;
+
+/// Returns the number of metadata records that another broker has applied. Suspends.
+client::ClientResult<std::int64_t> records_applied_by(HandlerContext context, metadata::BrokerId id,
+                                                      Time deadline) {
+  const std::shared_ptr<client::Connection> connection =
+      TRY(context.broker.peers().lane(id, coordinator::metadata_progress_lane, deadline));
+  const protocol::ApiVersionsResponse response = TRY(connection->call(
+      protocol::ApiVersionsRequest{client::software_name, client::software_version},
+      {.deadline = deadline}));
+  return response.finalized_features_epoch;
+}
 
 }  // namespace
 
@@ -29,6 +44,32 @@ void wait_for_own_part(HandlerContext context, std::int64_t applied, Time deadli
   const Time now = context.env.clock.now();
   static_cast<void>(
       context.broker.wait_metadata(applied, after(now, std::min((deadline - now) / 2, longest))));
+}
+
+Result<> wait_for_all_brokers(HandlerContext context, std::int64_t applied, Time deadline) {
+  constexpr Duration attempt_timeout = 2s;  // The wait notices after this time that one is fenced.
+  constexpr Duration attempt_pause = 5ms;
+  Broker& broker = context.broker;
+  const Clock& clock = context.env.clock;
+  TRY(broker.metadata().wait_applied(applied, deadline));
+
+  std::vector<metadata::BrokerId> others;
+  for (const auto& [id, record] : broker.image().brokers()) {
+    if (id != broker.node_id()) others.push_back(id);
+  }
+  for (const metadata::BrokerId id : others) {
+    while (broker.image().broker(id) != nullptr && !broker.image().broker(id)->fenced) {
+      const client::ClientResult<std::int64_t> theirs =
+          records_applied_by(context, id, std::min(deadline, after(clock.now(), attempt_timeout)));
+      if (theirs && *theirs >= applied) break;
+      if (clock.now() >= deadline) {
+        return Error(Errc::timed_out,
+                     fmt::format("the change is made, but broker {} may not know it yet", id));
+      }
+      TRY(sleep_until(after(clock.now(), attempt_pause)));
+    }
+  }
+  return {};
 }
 
 void wait_for_likely_failover(HandlerContext context) {

@@ -37,6 +37,10 @@ Result<> wait_for_metadata(HandlerContext context, const std::function<bool()>& 
 /// `deadline`.
 void wait_for_own_part(HandlerContext context, std::int64_t applied, Time deadline);
 
+/// Suspends until each broker has applied the metadata up to `applied`, or is fenced. A broker that
+/// was fenced catches up before its next login (client_gate.h). Errors: timed_out, cancelled.
+Result<> wait_for_all_brokers(HandlerContext context, std::int64_t applied, Time deadline);
+
 /// Delays a request briefly while a failover is likely. Clients ask for the leader as soon as their
 /// connection to a killed leader breaks, a few milliseconds before a new leader is elected. If the
 /// response contained the old leader, they would back off for up to a second.
@@ -85,7 +89,13 @@ client::ResponseTo<Request> forward(HandlerContext context, const Request& reque
     if (!response) return;
     if constexpr (requires { response->metadata_applied; }) {
       const std::int64_t applied = std::exchange(response->metadata_applied, -1);
-      if (applied >= 0) wait_for_own_part(context, applied, deadline);
+      if (applied < 0) return;
+      wait_for_own_part(context, applied, deadline);
+      // A replaced password must admit nobody once the response has arrived.
+      if constexpr (std::is_same_v<Request, protocol::AlterUserScramCredentialsRequest>) {
+        if (const Result<> known = wait_for_all_brokers(context, applied, deadline); !known)
+          response = known.error();
+      }
     }
   });
   if (response) return *std::move(response);
