@@ -292,6 +292,11 @@ class PartitionLog {
   /// Errors: invalid_argument (other batches were written here; nothing has changed); closed; else
   /// as the disk. A failure that may still change the file later fences the log, as with any write.
   Result<bool> repair(const Slice& batches);
+  /// Durably records where a repair has failed. Suspends. Errors: closed; as the disk.
+  Result<> save_unrepaired(UnrepairedRanges ranges);
+  /// Returns the saved ranges. If their file cannot be read, the whole log is one range. Requires:
+  /// RecoveryReport::has_unrepaired. Suspends.
+  UnrepairedRanges read_unrepaired();
   /// Reads about `bytes` bytes from the disk, starting at `offset`, to find damage before a client
   /// does.
   /// Suspends.

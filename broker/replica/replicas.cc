@@ -144,8 +144,11 @@ Result<> Replicas::open_one(const TopicIdPartition& id, Slot& slot) {
   if (slot.bad_log) {
     env_.trace.emit(partition_offline, {{"partition", name}});
   } else {
+    const UnrepairedRanges unrepaired =
+        opened.report.has_unrepaired ? opened.log->read_unrepaired() : UnrepairedRanges();
     slot.partition =
         std::make_shared<Partition>(host_, id.topic_id, slot.name, settings, std::move(opened.log));
+    slot.partition->repairs().restore(unrepaired);
   }
   return {};
 }

@@ -31,6 +31,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   check_format(file, ProducerCheckpoint::decode, &ProducerCheckpoint::encode);
   check_format(file, LogCheckpoint::decode, &LogCheckpoint::encode);
   check_format(file, CompactionCheckpoint::decode, &CompactionCheckpoint::encode);
+  check_format(file, decode_unrepaired, encode_unrepaired);
   check_format(file, decode_epochs, encode_epochs);
   check_format(file, quorum::decode_vote, quorum::encode_vote);
   check_format(file, quorum::decode_promises, quorum::encode_promises);

@@ -4,6 +4,7 @@
 //   leader-epoch-checkpoint   which leader epoch starts at which offset
 //   producer-state            the producers as of an offset (producer_checkpoint.h)
 //   compaction-checkpoint     how far the log is compacted (compaction_checkpoint.h)
+//   unrepaired                where a repair has failed (unrepaired_ranges.h)
 //   damaged, torn, salvaged   empty notes: the log may lack acknowledged records (log_checkpoint.h)
 //
 // A file is replaced as a whole: the new content is written to a temporary file, which is synced
@@ -24,6 +25,7 @@
 #include "broker/log/checkpoint/epoch_checkpoint.h"
 #include "broker/log/checkpoint/log_checkpoint.h"
 #include "broker/log/checkpoint/producer_checkpoint.h"
+#include "broker/log/checkpoint/unrepaired_ranges.h"
 #include "broker/log/config.h"
 #include "broker/log/context.h"
 #include "runtime/sync.h"
@@ -53,6 +55,11 @@ class CheckpointFiles {
   Result<> save(const LogCheckpoint& log);
   Result<> save(const EpochCache& epochs);
   Result<> save(ProducerCheckpoint producers);
+  /// Writes even if nothing has changed. Without ranges, removes the file.
+  Result<> save(const UnrepairedRanges& ranges) {
+    if (ranges.empty()) return remove_note(unrepaired_file);
+    return replace(unrepaired_file, encode_unrepaired(ranges), [] {});
+  }
   /// Removes the saved producer state, which then counts as the state of an empty log. Producers
   /// that have written recently can still be found in the batches.
   Result<> remove_producers();

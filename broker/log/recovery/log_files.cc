@@ -4,6 +4,7 @@
 
 #include "broker/catalog/counters.h"
 #include "broker/log/checkpoint/producer_checkpoint.h"
+#include "broker/log/checkpoint/unrepaired_ranges.h"
 #include "broker/log/segment/segment.h"
 #include "runtime/small_files.h"
 #include "runtime/stray.h"
@@ -103,8 +104,8 @@ bool is_name_of_records(std::string_view name) {
 bool is_name_of_log_file(std::string_view name) {
   const std::string_view saved = without(name, draft_suffix);
   return saved == checkpoint_file || saved == epoch_file || saved == producer_file ||
-         saved == compaction_file || name == damage_file || name == torn_file ||
-         name == salvage_file || is_name_of_records(name);
+         saved == compaction_file || saved == unrepaired_file || name == damage_file ||
+         name == torn_file || name == salvage_file || is_name_of_records(name);
 }
 
 Result<std::optional<Slice>> read_log_file(Disk& disk, DiskTimeout timeout,

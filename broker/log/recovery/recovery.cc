@@ -6,6 +6,7 @@
 
 #include "base/endian.h"
 #include "broker/catalog/bugs.h"
+#include "broker/log/checkpoint/unrepaired_ranges.h"
 #include "broker/log/recovery/bad_batch.h"
 #include "runtime/stray.h"
 
@@ -123,6 +124,7 @@ Result<> Recovery::read_files() {
   report_.damaged = files_.has(damage_file);
   report_.torn = files_.has(torn_file);
   report_.salvaged = files_.has(salvage_file);
+  report_.has_unrepaired = files_.has(unrepaired_file);
   return files_.has(producer_file) ? read_producers() : Result<>();
 }
 

@@ -68,6 +68,7 @@ struct RecoveryReport {
   bool damaged = false;
   bool torn = false;      // Whether this recovery or an earlier recovery truncated a torn tail.
   bool salvaged = false;  // Whether an operator has discarded damaged batches.
+  bool has_unrepaired = false;  // Whether the log has the file of unrepaired_ranges.h.
   // These fields describe a log that recovery has refused.
   std::int64_t damaged_segment = 0;  // The base offset of the damaged or missing segment.
   /// Whether the disk failed to read the segment. The failure may be temporary.

@@ -21,6 +21,21 @@ Result<bool> PartitionLog::repair(const Slice& batches) {
   });
 }
 
+Result<> PartitionLog::save_unrepaired(UnrepairedRanges ranges) {
+  TRY(check_open());
+  return on_own_fiber(tasks_, "log.unrepaired", [this, ranges = std::move(ranges)]() -> Result<> {
+    const Mutex::Guard saving = TRY(checkpoints_.lock());
+    return checkpoints_.save(ranges);
+  });
+}
+
+UnrepairedRanges PartitionLog::read_unrepaired() {
+  const Result<std::optional<Slice>> file =
+      read_log_file(context_.disk, timeout(), directory_ + "/" + std::string(unrepaired_file));
+  const Result<UnrepairedRanges> ranges = decode_unrepaired(file && *file ? **file : Slice());
+  return ranges ? *ranges : UnrepairedRanges{{log_start_, log_end_}};
+}
+
 // Requires: segments_.lock(), write_lock_ and sync_lock_ are held, so that the batches stay where
 // they are.
 Result<bool> PartitionLog::repair_locked(const Slice& batches) {

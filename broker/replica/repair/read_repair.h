@@ -4,10 +4,10 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <utility>
 
 #include "base/time.h"
+#include "broker/log/checkpoint/unrepaired_ranges.h"
 #include "runtime/sync.h"
 
 namespace faultline {
@@ -38,11 +38,16 @@ class ReadRepair {
   std::int64_t last_failure() const { return last_failure_; }
   /// Returns the begin and end of each range that could not be repaired. The damage may be gone by
   /// now: first_unrepaired() checks that.
-  const std::map<std::int64_t, std::int64_t>& failures() const { return failures_; }
+  const UnrepairedRanges& failures() const { return failures_; }
   void forget_failure(std::int64_t offset) {
     failures_.erase(offset);
     if (last_failure_ == offset) last_failure_ = -1;
   }
+  /// Returns the ranges in the log's file.
+  const UnrepairedRanges& saved() const { return saved_; }
+  void note_saved(UnrepairedRanges ranges) { saved_ = std::move(ranges); }
+  /// Takes over the ranges that were saved before the log was opened.
+  void restore(const UnrepairedRanges& ranges) { failures_ = saved_ = ranges; }
   /// Records that the repair has finished, whether or not damage remains.
   void ended() {
     runs_ = false;
@@ -67,7 +72,8 @@ class ReadRepair {
   bool runs_ = false;
   std::uint64_t times_progressed_ = 0;
   std::int64_t last_failure_ = -1;
-  std::map<std::int64_t, std::int64_t> failures_;
+  UnrepairedRanges failures_;
+  UnrepairedRanges saved_;
 };
 
 }  // namespace faultline

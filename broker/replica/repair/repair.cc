@@ -32,36 +32,63 @@ bool may_be_compacted(const PartitionLog& log) {
 }
 
 /// Reads [`begin`, `end`) from the disk. Returns the first offset whose data is lost, if any.
-std::optional<std::int64_t> first_unreadable(PartitionLog& log, std::int64_t begin,
-                                             std::int64_t end) {
+/// Errors: those of a read that say nothing about the data.
+Result<std::optional<std::int64_t>> find_unreadable(PartitionLog& log, std::int64_t begin,
+                                                    std::int64_t end) {
   std::size_t read_bytes = 1 << 20;
   for (std::int64_t offset = begin; offset < std::min(end, log.written_end());) {
     const Result<ReadResult> found = log.read(offset, {.upper_bound = INT64_MAX,
                                                        .max_bytes = read_bytes,
                                                        .min_one_batch = true,
                                                        .from_disk = true});
-    if (!found && !content_is_lost(found.error())) break;
-    if (!found && std::exchange(read_bytes, 1) == 1) return offset;
+    if (!found && !content_is_lost(found.error())) return found.error();
+    if (!found && std::exchange(read_bytes, 1) == 1) return std::optional(offset);
     // Retry batch by batch, because a later batch may have caused the failure.
     if (!found) continue;
     if (found->batches.empty()) break;
     offset = found->next_offset;
   }
-  return std::nullopt;
+  return std::optional<std::int64_t>();
+}
+
+/// Like find_unreadable(), but returns nothing after an error.
+std::optional<std::int64_t> first_unreadable(PartitionLog& log, std::int64_t begin,
+                                             std::int64_t end) {
+  const Result<std::optional<std::int64_t>> offset = find_unreadable(log, begin, end);
+  return offset ? *offset : std::nullopt;
+}
+
+/// Writes the known failures into the log's file, unless it has them. After a disk error, the next
+/// call tries again. Suspends.
+void save_failures(Partition& partition) {
+  ReadRepair& repairs = partition.repairs();
+  if (repairs.failures() == repairs.saved()) return;
+  UnrepairedRanges ranges = repairs.failures();
+  if (partition.log().save_unrepaired(ranges)) repairs.note_saved(std::move(ranges));
+}
+
+/// Suspends.
+void keep_failure(Partition& partition, const LogDamage& damage) {
+  partition.repairs().failed_at(damage.begin, damage.end);
+  save_failures(partition);
 }
 
 }  // namespace
 
 std::optional<std::int64_t> first_unrepaired(Partition& partition) {
-  while (!partition.repairs().failures().empty()) {
+  std::optional<std::int64_t> offset;
+  while (!offset && !partition.repairs().failures().empty()) {
     const auto [begin, end] = *partition.repairs().failures().begin();
-    const std::optional<std::int64_t> offset =
-        first_unreadable(partition.log(), std::max(begin, partition.log_start_offset()), end);
-    if (offset && partition.log().has_damage()) partition.repairs().start();
-    if (offset) return offset;
-    partition.repairs().forget_failure(begin);
+    const std::int64_t first = std::max(begin, partition.log_start_offset());
+    const Result<std::optional<std::int64_t>> found = find_unreadable(partition.log(), first, end);
+    // A read that was interrupted does not show that the damage is gone.
+    offset = found ? *found : first;
+    if (!offset) partition.repairs().forget_failure(begin);
   }
-  return std::nullopt;
+
+  if (offset && partition.log().has_damage()) partition.repairs().start();
+  save_failures(partition);
+  return offset;
 }
 
 Repair::Repair(Env& env, const Peers& peers, Partition& partition, RepairConfig config)
@@ -86,7 +113,12 @@ std::optional<std::int64_t> Repair::run() {
 
     if (repaired) continue;
     given_up.insert(damage->begin);
-    if (!beyond_repair) report_failure(*damage, repaired.error());
+    if (beyond_repair) {
+      // The log opens again at the next start, because recovery does not read old segments.
+      keep_failure(partition_, *damage);
+    } else {
+      report_failure(*damage, repaired.error());
+    }
   }
 
   partition_.repairs().ended();
@@ -117,7 +149,7 @@ void Repair::report_failure(const LogDamage& damage, const Error& cause) {
   env_.trace.emit(
       repair_failed,
       {{"partition", partition_.name()}, {"offset", *offset}, {"why", why}, {"fix", salvage_fix}});
-  partition_.repairs().failed_at(damage.begin, damage.end);
+  keep_failure(partition_, damage);
 }
 
 // Returns the offset of the damage if the log should be closed. Closing helps in three cases:

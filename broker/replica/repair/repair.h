@@ -34,7 +34,7 @@ struct RepairConfig {
 /// Returns the first offset that is still unreadable after a failed repair. Returns at once if no
 /// repair has failed. Otherwise it rereads the disk, because retention, truncation or a later
 /// repair may have removed the damage. If the damage remains, the read starts another repair, since
-/// a replica may have come back. Suspends.
+/// a replica may have come back. The failures of earlier processes count too. Suspends.
 std::optional<std::int64_t> first_unrepaired(Partition& partition);
 
 class Repair {
