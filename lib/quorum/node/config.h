@@ -28,6 +28,8 @@ struct NodeConfig {
   /// The node proves that it has this key on every stream that it opens.
   std::optional<ClusterKey> key;
   Dial dial;  // If this is set, it opens the node's streams instead of Network::connect.
+  /// If this is set, a leader ignores the nodes for which it returns false. Must not suspend.
+  std::function<bool(raft::NodeId)> is_member;
   /// A subdirectory of the node's data directory that only the quorum uses.
   std::string directory = "quorum";
   raft::Config raft;  // raft.bootstrap is filled in from `bootstrap` below.
