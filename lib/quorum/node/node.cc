@@ -169,6 +169,7 @@ void Node::received(ClusterMessage received) {
   }
   report_duplicate(received.message);
   if (!passes_history(received)) return;
+  if (core_.leads() && config_.is_member && !config_.is_member(received.message.from.node)) return;
   if (std::holds_alternative<raft::Inquiry>(received.message.body))
     return introduce_to(received.message.from.node, {});
   if (const auto* forward = std::get_if<raft::Forward>(&received.message.body))
