@@ -2,6 +2,7 @@
 
 import logging
 import pathlib
+import subprocess
 import tempfile
 import unittest
 
@@ -24,7 +25,11 @@ SETTINGS = (
 logging.getLogger("kazoo").setLevel(logging.CRITICAL)
 
 
-def new_ensemble(directory, *settings, **options):
+def new_ensemble(directory, *settings, has_key=True, **options):
+    if has_key:
+        key = pathlib.Path(directory, "cluster.key")
+        subprocess.run([FAULTLINE, "key", "create", key], check=True, capture_output=True)
+        options["key"] = key.read_text()
     return Ensemble(faultline_command(FAULTLINE), directory, (*SETTINGS, *settings), **options)
 
 

@@ -57,13 +57,14 @@ def reserve_port():
 
 
 class Ensemble(Cluster):
-    """`command` gets the path of a zoo.cfg. One node is a standalone server."""
+    """`command` gets the path of a zoo.cfg. One node is a standalone server. `key` is the content
+    of a cluster key's file."""
 
-    def __init__(self, command, directory, settings=(), nodes=(1, 2, 3), observers=()):
+    def __init__(self, command, directory, settings=(), nodes=(1, 2, 3), observers=(), key=None):
         super().__init__(
             None, directory, (*SETTINGS, "znode.container.checkIntervalMs=1000", *settings), nodes
         )
-        self.command, self.processes = command, {}
+        self.command, self.processes, self.key = command, {}, key
         self.reservations = [reserve_port() for _ in range(3 * len(nodes))]
         addresses = (
             f"127.0.0.1:{reservation.getsockname()[1]}" for reservation in self.reservations
@@ -97,6 +98,8 @@ class Ensemble(Cluster):
     def configure(self, node, members):
         self.data(node).mkdir(parents=True, exist_ok=True)
         (self.data(node) / "myid").write_text(f"{node}\n")
+        if self.key:
+            (self.data(node) / "cluster.key").write_text(self.key)
         lines = [
             f"dataDir={self.data(node)}",
             *self.settings,

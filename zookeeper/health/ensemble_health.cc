@@ -78,6 +78,7 @@ constexpr auto reported_risks = std::to_array<std::pair<std::string_view, std::s
     {"members_differ",
      "finish the rolling change, or correct that file and restart the server; the voters change "
      "only when the files of a majority agree"},
+    {"unprotected", "give all servers one cluster key: see `faultline key --help`"},
     {"restart_pending", "the file is correct now; restart that server"},
     {"not_a_member",
      "if it was removed, stop it once its mode is observer; otherwise add its line to the other "

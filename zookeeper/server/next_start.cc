@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "zookeeper/server/member_check.h"
 #include "zookeeper/server/member_files.h"
 
 namespace faultline::zookeeper {
@@ -97,6 +98,12 @@ std::vector<MemberFinding> NextStart::findings(
          fmt::format("server {} is the only voter, but the participants are {}",
                      core.voters().begin()->key.node.value(), fmt::join(configured, ", ")),
          true});
+  }
+  if (admits_without_key(running_)) {
+    found.push_back({"unprotected",
+                     fmt::format("server {} requires no cluster key, so it takes any process at a "
+                                 "server's address for that server",
+                                 running_.id)});
   }
   add_differences(logged, found);
   if (is_running_) {

@@ -4,11 +4,13 @@
 
 #include "runtime/frame_reader.h"
 #include "zookeeper/server/accept_loop.h"
+#include "zookeeper/server/send_frame.h"
 
 namespace faultline::zookeeper {
 namespace {
 
 constexpr TracePoint waits_for_servers{"zookeeper.waits_for_servers", TraceLevel::warning};
+constexpr TracePoint peer_refused{"zookeeper.peer_refused", TraceLevel::warning};
 constexpr TracePoint directory_formatted{"zookeeper.formatted", TraceLevel::info};
 
 // An inquiry consists of API key 9998 and version 0. The authentication handshake uses key 9999.
@@ -16,13 +18,6 @@ constexpr std::int32_t inquiry_mark = 9998 << 16;
 constexpr std::size_t unproven_max = 256;
 constexpr std::size_t unproven_frame_bytes_max = 1024;
 constexpr std::size_t peer_frame_bytes_max = std::size_t{128} << 20;
-
-template <class Record>
-Result<> send_frame(Stream& stream, const Record& record, Time deadline) {
-  codec::Encoder encoder;
-  write_frame(encoder, record);
-  return write_all(stream, std::move(encoder).finish(), deadline);
-}
 
 /// Increments a counter for the lifetime of this object.
 class Counted {
@@ -38,13 +33,20 @@ class Counted {
 
 }  // namespace
 
-PeerPort::PeerPort(Env& env, const ServerConfig& config)
+PeerPort::PeerPort(Env& env, const ServerConfig& config, const Replica& replica)
     : env_(env),
       config_(config),
       handshake_env_{env.clock, env.network, env.disk,    env.random.child("peer port"),
                      env.tasks, env.trace,   env.buggify, env.secrets},
       authenticator_(handshake_env_, config.id, config.cluster_key),
+      members_(env, config, replica),
       tasks_(env.tasks) {}
+
+quorum::NodeConfig PeerPort::node_config_for(const Identity& identity) const {
+  quorum::NodeConfig node = node_config(config_, identity.key);
+  members_.prepare(node);
+  return node;
+}
 
 Result<> PeerPort::listen() {
   if (config_.members.empty()) return {};
@@ -77,26 +79,58 @@ Result<> PeerPort::serve(Stream& stream) {
   FrameReader frames(stream, unproven_frame_bytes_max);
   const Time deadline = after(env_.clock.now(), config_.tick());
   std::optional<Counted> unproven(std::in_place, unproven_);
-  const bool trusts_all = !config_.cluster_key || !config_.cluster_key->required;
-  if (trusts_all) frames.set_limit(peer_frame_bytes_max);
+  const bool needs_key = !admits_without_key(config_);
+  if (!needs_key) frames.set_limit(peer_frame_bytes_max);
 
   Slice first = TRY(frames.next(deadline));
+  if (TRY(members_.take_question(stream, first, deadline))) return {};
+  const std::optional<ProcessToken> token = TRY(MemberCheck::take_claim(stream, first, deadline));
+  if (token) first = TRY(frames.next(deadline));
+
   quorum::Authenticator::Admitted admitted;
   if (quorum::is_hello(first)) {
     admitted =
         TRY(authenticator_.accept(stream, first, [&] { return frames.next(deadline); }, deadline));
     frames.set_limit(peer_frame_bytes_max);
     first = TRY(frames.next(after(env_.clock.now(), config_.tick())));
-  } else if (!trusts_all) {
+  } else if (needs_key) {
     return {};
   }
-  unproven.reset();
 
   if (first.size() == sizeof inquiry_mark && load_be<std::int32_t>(first.data()) == inquiry_mark)
     return send_frame(stream, standing(), deadline);
-  if (node_ != nullptr && quorum::is_message_frame(first))
-    node_->serve(stream, first, [&] { return frames.next(); });
+  if (node_ == nullptr || !quorum::is_message_frame(first)) return {};
+  if (!admitted) TRY(admit_member(stream, first, token));
+  unproven.reset();
+  node_->serve(stream, first, [&] { return frames.next(); });
   return {};
+}
+
+/// Checks the sender of a stream's first message, and tells it why if it is refused. The quorum
+/// accepts only that sender's messages on the stream. Suspends.
+Result<> PeerPort::admit_member(Stream& stream, const Slice& first,
+                                const std::optional<ProcessToken>& token) {
+  const raft::ReplicaKey sender = TRY(quorum::decode_message(first)).message.from;
+  const Result<> checked = members_.check(
+      sender.node.value(), token,
+      [this](std::int32_t id, const Endpoint& address) { return ask(id, address).has_value(); });
+  if (checked) return {};
+
+  const std::string& why = checked.error().detail;
+  const quorum::ClusterMessage refusal{
+      .cluster_id = node_->config().cluster_id,
+      .message = {identity_.key, sender, raft::Term(), raft::Introduction{.refusal = why}},
+      .history = node_->core().history()};
+  TRY(write_all(stream, quorum::message_frame(refusal), after(env_.clock.now(), config_.tick())));
+  if (std::exchange(last_refusal_, why) != why) {
+    env_.trace.emit(peer_refused,
+                    {{"peer", stream.peer().host},
+                     {"why", why},
+                     {"fix", "if it is your server, add it to the configuration at its address"}});
+  }
+  // Closing a stream with unread messages resets it, which could overtake the refusal.
+  TRY(sleep_until(after(env_.clock.now(), config_.tick() / 20)));
+  return checked;
 }
 
 Standing PeerPort::standing() const {

@@ -1,6 +1,7 @@
 // PeerPort accepts the connections of other servers. A peer first proves that it has the cluster
 // key. The connection then carries either the quorum's messages or one inquiry, in which a new
-// server asks for this server's Standing (founding.h).
+// server asks for this server's Standing (founding.h). If no key is required, any peer may inquire,
+// and the quorum gets only the messages of the configured servers (member_check.h).
 #pragma once
 
 #include <memory>
@@ -8,13 +9,17 @@
 #include "quorum/node/node.h"
 #include "zookeeper/server/config.h"
 #include "zookeeper/server/directory.h"
+#include "zookeeper/server/member_check.h"
 
 namespace faultline::zookeeper {
 
 class PeerPort {
  public:
-  /// Both arguments must outlive this object.
-  PeerPort(Env& env, const ServerConfig& config);
+  /// All arguments must outlive this object.
+  PeerPort(Env& env, const ServerConfig& config, const Replica& replica);
+
+  /// Returns the settings of this server's node in the quorum.
+  quorum::NodeConfig node_config_for(const Identity& identity) const;
 
   /// A standalone server has no such port. Errors: as Network::listen.
   Result<> listen();
@@ -39,6 +44,8 @@ class PeerPort {
  private:
   void accept_all();
   Result<> serve(Stream& stream);
+  Result<> admit_member(Stream& stream, const Slice& first,
+                        const std::optional<ProcessToken>& token);
   Standing standing() const;
   std::map<std::int32_t, Standing> ask_participants();
   Result<Standing> ask(std::int32_t id, const Endpoint& address);
@@ -50,11 +57,13 @@ class PeerPort {
   quorum::Authenticator authenticator_;
 
   // These members change, and exist only in memory.
+  MemberCheck members_;
   std::unique_ptr<Listener> listener_;
   Standing before_attach_{.phase = Standing::Phase::starting};
   quorum::Node* node_ = nullptr;
   Identity identity_;
-  std::size_t unproven_ = 0;  // The number of connections that have not sent their first message.
+  std::string last_refusal_;  // A refusal that repeats is logged once.
+  std::size_t unproven_ = 0;  // The number of connections that are not admitted yet.
   TaskGroup tasks_;  // This member is declared last, because its fibers use all other members.
 };
 

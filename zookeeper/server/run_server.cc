@@ -141,7 +141,7 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
   TRY(monitor.listen());
   // The peers' connections use the replica, so they must be destroyed first.
   Replica replica;
-  PeerPort peers(env, config);
+  PeerPort peers(env, config, replica);
   TRY(peers.listen());
 
   std::unique_ptr<tls::Context> tls;
@@ -152,7 +152,7 @@ Result<> serve(Env& env, const ServerConfig& config, DiskReserve& reserve, const
 
   const std::optional<Identity> known = TRY(read_identity(env));
   const Identity identity = known ? *known : TRY(peers.found_or_join());
-  const Result<> opened = replica.open(env, node_config(config, identity.key));
+  const Result<> opened = replica.open(env, peers.node_config_for(identity));
   if (!opened && opened.error() == Errc::not_found)
     return Error(Errc::incomplete, "the data directory has an identity, but quorum/ is missing");
   TRY(opened);
