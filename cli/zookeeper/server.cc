@@ -107,10 +107,10 @@ void print_config_warnings(const ServerConfig& config, const std::string& log_fo
     warn(fmt::format("these settings have no effect here: {}",
                      fmt::join(config.keys_without_effect, ", ")));
   if (config.members.empty() || config.cluster_key) return;
-  warn(
-      fmt::format("there is no {}, so whatever reaches port {} counts as a server of the ensemble; "
-                  "see `faultline key --help`",
-                  key_file_in(config.data_directory), config.members.at(config.id).address.port));
+  warn(fmt::format(
+      "there is no {}, so any process at the address of a server counts as that server; "
+      "see `faultline key --help`",
+      key_file_in(config.data_directory)));
 }
 
 Result<> serve_zookeeper(const ZooKeeperOptions& options) {
