@@ -26,10 +26,10 @@ for step in bash-config configure ensure; do
   printf '#!/bin/bash\nset -e\n' |
     install -m 775 -o faultline /dev/stdin /etc/confluent/docker/$step
 done
-install -d -m 775 -o faultline /etc/confluent/docker /etc/kafka{,/secrets} /mnt/shared/config \
-  /opt/{,bitnami/}kafka/config
+install -d -m 775 -o faultline /etc/confluent/docker /etc/{kafka,zookeeper}{,/secrets} \
+  /mnt/shared/config /opt/{,bitnami/}kafka/config
 
 # A new volume gets the mode of its folder in the image, and a Compose file may choose any user.
 install -d -m 1777 -o faultline -g faultline /home/appuser /var/lib/faultline \
   /var/lib/{kafka,zookeeper}{,/data,/log} /var/log/kafka /bitnami{,/kafka{,/data},/zookeeper} \
-  /kafka /data /tmp/{kraft-combined-logs,kafka-logs}
+  /kafka /data /datalog /opt/zookeeper{,-3.4.13}/data /tmp/{kraft-combined-logs,kafka-logs}

@@ -15,7 +15,7 @@ class Image:
     workdir: str = "/"
     variables: list = dataclasses.field(default_factory=list)
     cmd: list = dataclasses.field(default_factory=list)
-    volume: str = ""
+    volumes: list = dataclasses.field(default_factory=list)
     port: int = 0
 
 
@@ -44,7 +44,7 @@ def build(text, context, root):
         elif instruction == "USER":
             image.user = argument
         elif instruction == "VOLUME":
-            image.volume = argument
+            image.volumes += argument.split()
         elif instruction == "EXPOSE":
             image.port = int(argument)
         elif instruction == "ENV":

@@ -296,7 +296,7 @@ class Containerfile(unittest.TestCase):
         )
         volume = root.path.with_name("volume")
         # an engine fills a new volume from the image
-        run("cp", "--archive", f"{root.path}{image.volume}", volume)
+        run("cp", "--archive", f"{root.path}{image.volumes[0]}", volume)
         with self.running(root, image, volume) as container:
             container.shell(f"faultline topic create orders -b localhost:{image.port}; {PRODUCE}")
         with self.running(root, image, volume) as container:
@@ -309,7 +309,7 @@ class Containerfile(unittest.TestCase):
         user, group = image.user.split(":")
         with root.started(
             "--read-only",
-            f"--bind={volume}:{image.volume}",
+            f"--bind={volume}:{image.volumes[0]}",
             f"--chdir={image.workdir}",
             *(f"--setenv={variable}" for variable in image.variables),
             "setpriv",

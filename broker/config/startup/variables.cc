@@ -115,7 +115,9 @@ void add_variables(SettingList& settings, const Machine& machine,
   }
   for (auto& [rank, setting] : ranked) {
     if (setting.value.empty() && !may_be_empty(setting.key)) continue;
-    if (setting.key == "log.dir" && settings.has("log.dirs")) {
+    // The list treats the two keys as one, but in Kafka log.dirs wins over log.dir.
+    const Setting* directories = settings.find("log.dirs");
+    if (setting.key == "log.dir" && directories != nullptr && directories->key == "log.dirs") {
       warnings.push_back(setting.origin +
                          " has no effect, because log.dirs is set: use KAFKA_LOG_DIRS");
       continue;
