@@ -59,6 +59,13 @@ TEST_CASE_METHOD(Start, "startup: variables override the file, but only in a con
   CHECK(read(variables, file)->num_partitions == 2);
 }
 
+TEST_CASE_METHOD(Start, "startup: a variable overrides log.dir, and log.dirs wins over both") {
+  CHECK(read({{"KAFKA_LOG_DIR", "/b"}}, "log.dir=/a")->log_dirs == "/b");
+  CHECK(read({{"KAFKA_CFG_LOG_DIR", "/b"}, {"KAFKA_LOG_DIR", "/c"}})->log_dirs == "/c");
+  CHECK(read({{"KAFKA_LOG_DIR", "/b"}}, "log.dirs=/a")->log_dirs == "/a");
+  CHECK(read({{"KAFKA_LOG_DIR", "/b"}, {"KAFKA_CFG_LOG_DIRS", "/c"}})->log_dirs == "/c");
+}
+
 TEST_CASE_METHOD(Start, "startup: an unknown variable is a warning that omits its value") {
   const BrokerConfig config = *read(
       {{"KAFKA_MY__OWN___TOKEN", "hush"}, {"KAFKA_JMX_PORT", "1"}, {"KAFKA_SERVICE_HOST", "a"}});
