@@ -112,6 +112,11 @@ struct BrokerConfig {
   /// applies even if max.connections is raised later.
   std::int32_t connection_descriptors = INT32_MAX;
   std::int32_t spare_descriptors = 256;  // This setting has no key. See fit_to_descriptors().
+  /// The memory that the process may use, if that is less than the budgets. It has no key. See
+  /// fit_to_memory().
+  std::optional<std::int64_t> memory_limit_bytes;
+  /// The keys that the file, a variable or an option has set, under their usual names.
+  std::set<std::string, std::less<>> stated_keys;
   /// The program generates this secret, because the seam's random numbers are not secret. It has no
   /// configuration key.
   Uuid producer_id_secret = Uuid::of(1, 1);

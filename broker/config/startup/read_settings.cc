@@ -76,6 +76,7 @@ Result<BrokerConfig> read_settings(Sources sources) {
   }
 
   TRY(apply_settings(config, settings.all(), std::move(errors)));
+  for (const Setting& setting : settings.all()) config.stated_keys.emplace(usual_key(setting.key));
   if (config.in_container) adapt_limits(settings, config);
   return config;
 }
