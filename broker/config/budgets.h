@@ -16,8 +16,7 @@ struct PoolSizes {
   std::int64_t records = 0;
 };
 PoolSizes client_pool_sizes(const BrokerConfig& config);
-inline constexpr PoolSizes node_pool_sizes{
-    .requests = 64 << 20, .appends = 0, .responses = 128 << 20, .records = 128 << 20};
+PoolSizes node_pool_sizes(const BrokerConfig& config);
 
 /// The bytes that a fetch session is charged per partition: the partition's entry, and its share of
 /// the request that is being served.
@@ -28,6 +27,10 @@ std::int64_t follower_sessions_bytes_max(const BrokerConfig& config);
 
 /// Returns the byte limit for batches that are appended but still wait for the disk.
 std::int64_t unwritten_bytes_max(const BrokerConfig& config);
+/// Returns the size that a producer's batch may have when it is decompressed.
+std::int64_t decompressed_bytes_max(const BrokerConfig& config);
+/// Returns how many aborted transactions all logs together may remember.
+std::int64_t aborted_transactions_max(const BrokerConfig& config);
 
 /// The most memory that a process needs when all of its limits are reached at once, in bytes.
 struct MemoryBudget {
@@ -36,6 +39,11 @@ struct MemoryBudget {
   std::int64_t state = 0;
 };
 MemoryBudget memory_budget(const BrokerConfig& config);
+
+/// Lowers each budget that is not among `config.stated_keys` to its share of `limit_bytes`. Changes
+/// nothing if memory_budget() fits into that limit. Requires: `config` is valid, and it stays so.
+/// Errors: invalid_argument, if a broker cannot work in the limit.
+Result<> fit_to_memory(BrokerConfig& config, std::int64_t limit_bytes);
 
 /// Lowers the limits on connections and partitions so that the process needs at most `descriptors`
 /// file descriptors. Reserves `spare_descriptors` for each of four uses:

@@ -54,6 +54,7 @@ HeartbeatTimes heartbeat_times(const BrokerConfig& config) {
 void set_limits(LogCommons& logs, const BrokerConfig& config) {
   logs.cached_bytes.max = config.log_cache_bytes;
   logs.unwritten_bytes.max = unwritten_bytes_max(config);
+  logs.aborted_transactions.max = aborted_transactions_max(config);
   logs.producers.max = config.max_producers_per_broker;
   logs.segments.max = config.max_segments_per_broker;
   logs.closing_segments.max = config.spare_descriptors;
@@ -385,6 +386,8 @@ Result<> Broker::open_replicas() {
   };
 
   replicas_ = TRY(Replicas::open(env_, directory_->partitions(), replicas, std::move(peers)));
+  replicas_->batch_checker().limit_decompression(
+      static_cast<std::size_t>(decompressed_bytes_max(config_)));
   producer_ids_ =
       std::make_unique<ProducerIds>([this](Time deadline) -> Outcome<ProducerIds::Block> {
         protocol::AllocateProducerIdsRequest request;

@@ -14,6 +14,9 @@ namespace faultline {
 
 class BatchChecker {
  public:
+  /// Refuses batches that decompress to more than `bytes`.
+  void limit_decompression(std::size_t bytes) { decompressed_bytes_max_ = bytes; }
+
   /// May suspend. Errors: as check_produced; cancelled.
   Result<protocol::ProducedBatch> check(const Slice& records, protocol::ProduceRules rules) {
     // The limit is lower if the batch may be recompressed, because compression takes far longer.
@@ -28,11 +31,13 @@ class BatchChecker {
 
     TRY(permit_.acquire());
     const HeldPermits held(permit_, 1);
+    rules.decompressed_bytes_max = decompressed_bytes_max_;
     rules.pause = maybe_yield;
     return protocol::check_produced(records, rules);
   }
 
  private:
+  std::size_t decompressed_bytes_max_ = protocol::decompressed_bytes_max_default;
   Semaphore permit_{1};
 };
 

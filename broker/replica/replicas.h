@@ -128,6 +128,7 @@ class Replicas {
   std::vector<TopicIdPartition> refused() const;
 
   replication::RefusedBatches& refused_batches() { return host_.refused; }
+  BatchChecker& batch_checker() { return host_.batches; }
   LimitRefusals& limit_refusals() { return host_.limit_refusals; }
   CatchUpThrottle& follower_throttle() { return follower_throttle_; }
   CatchUpThrottle& leader_throttle() { return leader_throttle_; }

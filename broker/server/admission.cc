@@ -24,7 +24,7 @@ Admission::Admission(Env& env, const BrokerConfig& config)
     : env_(env),
       config_(config),
       client_pools_(client_pool_sizes(config)),
-      node_pools_(node_pool_sizes),
+      node_pools_(node_pool_sizes(config)),
       login_budget_(env.clock, config.max_login_cpu_percent) {}
 
 Result<> Admission::wait_for_capacity() {

@@ -1,13 +1,13 @@
 #include "cli/common/shared_options.h"
 
 #include <fmt/format.h>
-#include <sched.h>
 
 #include <CLI/CLI.hpp>
 #include <optional>
 #include <random>
 
 #include "base/text.h"
+#include "cli/common/process_limits.h"
 #include "harness/scenario/text_values.h"
 
 namespace faultline::cli {
@@ -20,13 +20,6 @@ std::optional<Duration> time_of_option(const std::string& text) {
 
 std::string no_time(const std::string& text) {
   return "'" + text + "' is not a time such as 500ms, 90s or 10m";
-}
-
-unsigned usable_cores() {
-  cpu_set_t cores;
-  return ::sched_getaffinity(0, sizeof(cores), &cores) == 0
-             ? static_cast<unsigned>(CPU_COUNT(&cores))
-             : 1;
 }
 
 /// Parses "A..B" or a single number N. N means the seeds 1..N if `is_count` is true, and otherwise
@@ -81,8 +74,10 @@ void set_heading(CLI::App& sub, const std::string& heading,
 }
 
 void add_jobs_option(CLI::App& sub, unsigned& jobs) {
-  jobs = usable_cores();
-  const auto take = [&jobs](const unsigned& count) { jobs = count == 0 ? usable_cores() : count; };
+  jobs = usable_workers();
+  const auto take = [&jobs](const unsigned& count) {
+    jobs = count == 0 ? usable_workers() : count;
+  };
   sub.add_option_function<unsigned>("--jobs,-j", take,
                                     "The number of worker processes; default: one per core")
       ->check(CLI::Range(0, 1024).description(""))

@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/suggest.h"
+#include "cli/common/process_limits.h"
 #include "cli/common/progress.h"
 #include "cli/histories/check_file.h"
 #include "cli/histories/corpus_manifest.h"
@@ -157,7 +158,6 @@ Result<FileTask> common_task(const CheckOptions& options) {
                    fmt::format("--guarantee {}: {}", text, added.error().detail));
   }
 
-  task.memory_bytes = options.memory_bytes;
   task.timeout_ns = Duration(std::chrono::milliseconds(options.timeout_ms)).count();
   task.picture = !options.dot.empty();
   return task;
@@ -334,6 +334,14 @@ void print_text(const std::vector<Job>& jobs) {
   if (expected > 0) std::printf("%zu of %td are as the manifest says\n", as_expected, expected);
 }
 
+void assign_memory(const CheckOptions& options, std::vector<Job>& jobs) {
+  constexpr std::uint64_t usual_bytes = std::uint64_t{2} << 30;
+  const std::uint64_t at_once = std::min<std::uint64_t>(options.jobs, jobs.size());
+  const std::uint64_t bytes =
+      options.memory_bytes > 0 ? options.memory_bytes : memory_within_cgroup(usual_bytes, at_once);
+  for (Job& job : jobs) job.task.memory_bytes = bytes;
+}
+
 bool write_picture(const std::string& path, const std::vector<Job>& jobs) {
   const auto sampled =
       std::ranges::find_if(jobs, [](const Job& job) { return !job.report.dot.empty(); });
@@ -419,6 +427,7 @@ ExitCode check(const CheckOptions& options) {
   }
 
   const auto began = std::chrono::steady_clock::now();
+  assign_memory(options, *jobs);
   if (!check_all(*jobs, options.jobs)) {
     std::fprintf(stderr, "not all histories were checked: no worker process is available\n");
     return ExitCode::internal;

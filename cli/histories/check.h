@@ -33,8 +33,8 @@ struct CheckOptions {
   std::string out;      // The folder for the reports, or empty to write no reports.
   std::string command;  // The original command line, which the reports show.
   CiOptions ci;
-  std::uint64_t memory_bytes = std::uint64_t{2} << 30;
-  std::int64_t timeout_ms = 0;  // The value 0 means no time limit.
+  std::uint64_t memory_bytes = 0;  // The value 0 selects the default, which fits the cgroup.
+  std::int64_t timeout_ms = 0;     // The value 0 means no time limit.
   unsigned jobs = 1;
   std::vector<std::string> required;
 };

@@ -15,6 +15,7 @@
 #include "broker/config/startup/read_settings.h"
 #include "broker/founding/container_file.h"
 #include "broker/registry/run_registered.h"
+#include "cli/common/process_limits.h"
 #include "cli/node/container_keys.h"
 #include "cli/node/data_paths.h"
 #include "cli/node/key_file.h"
@@ -58,14 +59,22 @@ Result<BrokerConfig> configure(const BrokerOptions& options) {
   if (key || key.error() != Errc::not_found) config.cluster_key = TRY(key);
 
   TRY(config.validate());
+  if (const std::optional<std::int64_t> limit = TRY(server_memory_bytes()))
+    TRY(fit_to_memory(config, *limit));
   return config;
 }
 
 void print_limits(const BrokerConfig& config) {
   const MemoryBudget memory = memory_budget(config);
-  fmt::print("limits: {} connections, {} partitions, {} MiB of memory ({} MiB of it for traffic)\n",
-             config.max_connections, config.max_partitions_per_broker,
-             (memory.traffic + memory.state) >> 20, memory.traffic >> 20);
+  fmt::print("limits: {} connections, {} partitions, ", config.max_connections,
+             config.max_partitions_per_broker);
+  if (config.memory_limit_bytes) {
+    fmt::print("{} MiB of memory (the process's limit), requests of up to {} MiB\n",
+               *config.memory_limit_bytes >> 20, config.socket_request_max_bytes >> 20);
+    return;
+  }
+  fmt::print("{} MiB of memory ({} MiB of it for traffic)\n", (memory.traffic + memory.state) >> 20,
+             memory.traffic >> 20);
 }
 
 Result<> serve(RealWorld& world, Env& env, const BrokerOptions& options, const BrokerConfig& config,

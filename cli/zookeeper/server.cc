@@ -8,10 +8,12 @@
 
 #include "base/properties.h"
 #include "base/text.h"
+#include "cli/common/process_limits.h"
 #include "cli/node/key_file.h"
 #include "cli/node/server_process.h"
 #include "cli/node/service_manager.h"
 #include "version.inc"
+#include "zookeeper/server/memory_limit.h"
 #include "zookeeper/server/run_server.h"
 
 namespace faultline::cli {
@@ -51,6 +53,8 @@ Result<> read_myid(ServerConfig& config) {
 
 Result<ServerConfig> read_zookeeper_settings(const ZooKeeperOptions& options) {
   ServerConfig config;
+  if (const std::optional<std::int64_t> limit = TRY(server_memory_bytes()))
+    TRY(zookeeper::fit_defaults_to_memory(config, *limit));
   if (options.config.empty()) {
     config.client_host = "127.0.0.1";
     config.four_letter_words = "*";
