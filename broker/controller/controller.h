@@ -41,6 +41,9 @@
 
 namespace faultline::controller {
 
+/// The replication factor that -1 stands for, if the cluster has enough brokers.
+inline constexpr std::int32_t usual_replication = 3;
+
 struct ControllerConfig {
   std::string cluster_id;
   Duration session_timeout{9s};            // A broker is fenced this long after its last heartbeat.
@@ -49,6 +52,12 @@ struct ControllerConfig {
   std::int32_t default_partitions = 1;     // num.partitions
   /// The value of default.replication.factor. With -1, the factor depends on the number of brokers.
   std::int32_t default_replication = -1;
+  /// The factors that the coordinators' topics grow to (internal_replicas.h). With -1, that is
+  /// `usual_replication`, or `default_replication` if it is more.
+  std::int32_t offsets_replication = 1;
+  std::int32_t transactions_replication = 1;
+  /// Whether this node is a cluster by itself, in which one replica is not an operator's choice.
+  bool is_alone = false;
   std::int32_t default_min_insync_replicas = 1;
   bool default_unclean_election = false;
   std::int64_t default_flush_messages = 1;
@@ -109,7 +118,8 @@ class Controller {
   /// Ends the broker's session at once, because its process has exited. Does nothing if the broker
   /// has registered again since `epoch`.
   void departed(BrokerId broker, BrokerEpoch epoch);
-  /// Fences brokers whose session has ended, and gives preferred leaders their partitions back.
+  /// Fences brokers whose session has ended, gives internal topics their missing replicas, and
+  /// gives preferred leaders their partitions back.
   /// Call it at next_deadline(). If the call comes much later, this process has been paused, and
   /// the brokers' heartbeats are still waiting to be read.
   /// Returns: the brokers whose sessions have expired.
@@ -244,6 +254,15 @@ class Controller {
   bool serves_coordinators(std::string_view topic) const;
   Outcome<> keep_compacted(std::string_view topic, metadata::ConfigValues& values) const;
   Outcome<> check_level(const FeatureUpdate& update) const;
+
+  // reassignment.cc
+  Outcome<> move_replicas(const PartitionRecord& partition, const std::vector<BrokerId>& wanted);
+
+  // internal_replicas.cc
+  /// Returns the factor that `topic` grows to, which is 0 unless it is a coordinator's topic.
+  std::size_t internal_replication(std::string_view topic) const;
+  void set_pinned(const TopicIdPartition& id, bool pinned);
+  void grow_internal_topics();
 
   // alter_partition.cc
   Outcome<std::vector<BrokerId>> eligible_isr(const AlterPartition& request,

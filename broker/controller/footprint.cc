@@ -6,6 +6,8 @@
 #include <string>
 #include <variant>
 
+#include "broker/controller/internal_replicas.h"
+
 namespace faultline::controller {
 namespace {
 
@@ -75,7 +77,8 @@ Footprint Footprint::of(const metadata::ClusterImage& image) {
   };
 
   for (const auto& [resource, values] : image.configs()) {
-    if (resource.first == metadata::ConfigScope::group) all.add_settings(resource.second, values);
+    if (resource.first == metadata::ConfigScope::group || resource.first == pin_scope)
+      all.add_settings(resource.second, values);
   }
   for (const metadata::QuotaTable& quotas : image.quotas()) {
     for (const auto& [entity, value] : quotas) all.weight_ += quota_weight(entity);

@@ -211,6 +211,7 @@ std::vector<BrokerId> Controller::tick(Time now) {
   std::vector<BrokerId> expired = sessions_.expired(now);
   for (const BrokerId id : expired) end_session(id);
   finish_upgrade();
+  grow_internal_topics();
 
   if (now >= next_balance_) {
     balance_leaders();

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "broker/controller/controller.h"
+#include "broker/controller/internal_replicas.h"
 
 namespace faultline::controller {
 
@@ -66,6 +67,17 @@ Outcome<> Controller::reassign(const TopicIdPartition& id,
   if (replicas.has_value()) TRY(check_assignment({wanted}, wanted.size()));
   TRY(check_not_cordoned(without(wanted, partition.replicas)));
 
+  const std::size_t factor = internal_replication(image_.topic(id.topic_id)->name);
+  const bool pinned = is_pinned_after_move(image_, partition, factor, wanted);
+  TRY(move_replicas(partition, wanted));
+  set_pinned(id, pinned);
+  return {};
+}
+
+// Requires: `partition` is a copy, because the decision changes the image.
+Outcome<> Controller::move_replicas(const PartitionRecord& partition,
+                                    const std::vector<BrokerId>& wanted) {
+  const std::vector<BrokerId> present = replicas_before_move(partition);
   PartitionChange move;
   move.adding = without(wanted, present);
   move.removing = without(present, wanted);
@@ -94,7 +106,7 @@ Outcome<> Controller::reassign(const TopicIdPartition& id,
   std::vector<BrokerId> isr_left;
   std::copy_if(partition.isr.begin(), partition.isr.end(), std::back_inserter(isr_left), stays);
   move.isr = isr_left;
-  complete_reassignment(partition, min_insync_replicas(id.topic_id), move);
+  complete_reassignment(partition, min_insync_replicas(partition.topic_id), move);
   change(partition, move);
   return {};
 }

@@ -20,7 +20,6 @@ using metadata::TopicImage;
 namespace {
 
 constexpr std::int32_t partitions_max = 100'000;
-constexpr std::size_t usual_replication = 3;
 
 Outcome<> check_partition_count(std::int64_t count) {
   if (count >= 1 && count <= partitions_max) return {};
@@ -155,6 +154,12 @@ Outcome<CreatedTopic> Controller::create_topic(const NewTopic& topic, bool valid
     decide(ConfigRecord{ConfigScope::topic, topic.name, key, value});
   for (std::size_t i = 0; i < placed.size(); ++i)
     add_partition(id, static_cast<std::int32_t>(i), placed[i]);
+
+  const bool is_chosen =
+      !config_.is_alone && (topic.replication != -1 || !topic.assignment.empty());
+  if (is_chosen && placed.front().size() < internal_replication(topic.name)) {
+    for (std::int32_t index = 0; index < created.partitions; ++index) set_pinned({id, index}, true);
+  }
   return created;
 }
 

@@ -328,6 +328,9 @@ controller::ControllerConfig Broker::controller_config() const {
 
   config.default_partitions = config_.num_partitions;
   config.default_replication = config_.default_replication_factor;
+  config.offsets_replication = config_.offsets_topic_replication_factor;
+  config.transactions_replication = config_.transaction_state_log_replication_factor;
+  config.is_alone = config_.is_alone();
   config.default_min_insync_replicas = config_.topic_defaults.min_insync_replicas;
   config.default_unclean_election = config_.topic_defaults.unclean_leader_election_enable;
   config.default_flush_messages = config_.topic_defaults.flush_messages;
