@@ -244,8 +244,8 @@ constexpr std::array broker_keys{
               "Partitions of __consumer_offsets, when it is created.", 1},
     BrokerKey{"offsets.topic.replication.factor", &BrokerConfig::offsets_topic_replication_factor,
               "The replicas of __consumer_offsets; 1 in a cluster of one. Groups wait until there "
-              "are this many brokers.",
-              1, INT16_MAX},
+              "are this many brokers. -1: up to three, as brokers join.",
+              -1, INT16_MAX},
     BrokerKey{"offsets.topic.segment.bytes", &BrokerConfig::offsets_topic_segment_bytes,
               "The segment.bytes of __consumer_offsets: smaller segments are compacted sooner, and "
               "load faster.",
@@ -362,8 +362,8 @@ constexpr std::array broker_keys{
     BrokerKey{"transaction.state.log.replication.factor",
               &BrokerConfig::transaction_state_log_replication_factor,
               "The replicas of __transaction_state; 1 in a cluster of one. Transactions wait until "
-              "there are this many brokers.",
-              1, INT16_MAX},
+              "there are this many brokers. -1: up to three, as brokers join.",
+              -1, INT16_MAX},
     BrokerKey{"transaction.state.log.min.isr", &BrokerConfig::transaction_state_log_min_isr,
               "The min.insync.replicas of __transaction_state.", 1},
     BrokerKey{"transaction.state.log.segment.bytes",
@@ -530,6 +530,13 @@ Result<> BrokerConfig::check_values() const {
   }
   if (default_replication_factor == 0)
     return Error(Errc::invalid_argument, "default.replication.factor: expected -1, or 1 or more");
+  if (offsets_topic_replication_factor == 0)
+    return Error(Errc::invalid_argument,
+                 "offsets.topic.replication.factor: expected -1, or 1 or more");
+  if (transaction_state_log_replication_factor == 0) {
+    return Error(Errc::invalid_argument,
+                 "transaction.state.log.replication.factor: expected -1, or 1 or more");
+  }
   if (broker_session_timeout_ms <= broker_heartbeat_interval_ms) {
     return Error(Errc::invalid_argument,
                  "broker.session.timeout.ms is not longer than broker.heartbeat.interval.ms: every "

@@ -16,6 +16,7 @@
 #include "cli/cluster/cluster_files.h"
 #include "cli/cluster/cluster_proxy.h"
 #include "cli/cluster/ensemble_view.h"
+#include "cli/common/process_limits.h"
 #include "cli/node/format.h"
 #include "cli/node/key_file.h"
 #include "sim/process/command.h"
@@ -314,7 +315,7 @@ std::string LocalCluster::properties_of(const ClusterNode& node) const {
   set("controller.quorum.bootstrap.servers", bootstrap);
   for (const char* key :
        {"offsets.topic.replication.factor", "transaction.state.log.replication.factor"})
-    set(key, std::to_string(std::clamp(brokers, 1, default_replication_max)));
+    set(key, std::to_string(brokers < default_replication_max ? -1 : default_replication_max));
 
   for (const std::string& setting : state_.settings)
     text += is_for_zookeeper(state_, setting) ? "" : setting + "\n";
@@ -423,6 +424,7 @@ Result<> LocalCluster::start_one(ClusterNode& node) {
   std::vector<std::string> command =
       TRY(node.is_zookeeper ? prepare_zookeeper(node) : prepare_broker(node));
   command.insert(command.begin(), sim::process::own_executable());
+  share_memory_among(state_.nodes.size());
 
   keep_room_in_log(log_of(node.id));
   std::error_code no_log_yet;

@@ -2,6 +2,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/commands.h"
+#include "cli/common/process_limits.h"
 #include "cli/common/shared_options.h"
 #include "cli/verify/verify.h"
 
@@ -92,6 +93,7 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
                   "writes=TIME, ...")
       ->allow_extra_args(false)
       ->type_name("WHAT");
+  options.memory_bytes = memory_within_cgroup(options.memory_bytes);
   sub->add_option("--memory", options.memory_bytes,
                   "The load ends early when its history and the check would need more")
       ->transform(CLI::AsSizeValue(false))
