@@ -4,6 +4,7 @@ endif()
 
 faultline_fuzzer(assess_properties DEPS assess)
 faultline_fuzzer(broker_settings DEPS config)
+faultline_fuzzer(cgroup_files DEPS asio)
 faultline_fuzzer(client_quotas DEPS quota)
 faultline_fuzzer(compaction DEPS log)
 faultline_fuzzer(group_records DEPS group)
