@@ -55,6 +55,7 @@ HeartbeatTimes heartbeat_times(const BrokerConfig& config) {
 void set_limits(LogCommons& logs, const BrokerConfig& config) {
   logs.cached_bytes.max = config.log_cache_bytes;
   logs.unwritten_bytes.max = unwritten_bytes_max(config);
+  logs.aborted_transactions.max = aborted_transactions_max(config);
   logs.producers.max = config.max_producers_per_broker;
   logs.segments.max = config.max_segments_per_broker;
   logs.closing_segments.max = config.spare_descriptors;
@@ -325,6 +326,9 @@ controller::ControllerConfig Broker::controller_config() const {
 
   config.default_partitions = config_.num_partitions;
   config.default_replication = config_.default_replication_factor;
+  config.offsets_replication = config_.offsets_topic_replication_factor;
+  config.transactions_replication = config_.transaction_state_log_replication_factor;
+  config.is_alone = config_.is_alone();
   config.default_min_insync_replicas = config_.topic_defaults.min_insync_replicas;
   config.default_unclean_election = config_.topic_defaults.unclean_leader_election_enable;
   config.default_flush_messages = config_.topic_defaults.flush_messages;
@@ -383,6 +387,8 @@ Result<> Broker::open_replicas() {
   };
 
   replicas_ = TRY(Replicas::open(env_, directory_->partitions(), replicas, std::move(peers)));
+  replicas_->batch_checker().limit_decompression(
+      static_cast<std::size_t>(decompressed_bytes_max(config_)));
   producer_ids_ =
       std::make_unique<ProducerIds>([this](Time deadline) -> Outcome<ProducerIds::Block> {
         protocol::AllocateProducerIdsRequest request;
