@@ -47,7 +47,10 @@ Outcome<> Controller::check_settings(metadata::ConfigScope scope,
                                      const metadata::ConfigValues& wanted) {
   const auto check = [&]() -> Outcome<> {
     for (const ConfigEdit& edit : edits) {
-      if (!edit.value && !before.contains(edit.key)) TRY(config_.check_config_key(scope, edit.key));
+      // MirrorMaker 2 deletes each key that has its default at the source, which may know other
+      // keys. But a broker's key may be set in its file, where a deletion would leave it in force.
+      if (scope == metadata::ConfigScope::broker && !edit.value && !before.contains(edit.key))
+        TRY(config_.check_config_key(scope, edit.key));
       if (needs_upgrade(image_, scope, edit))
         return ApiError(
             ErrorCode::invalid_config,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/properties.h"
 #include "broker/config/config_table.h"
 #include "broker/node/first_users.h"
 #include "broker/replica/folders/log_folders.h"
@@ -66,7 +67,7 @@ Result<> format_storage(Env& env, const StorageFormat& format, Duration disk_tim
   // This file is written last, because a directory without it counts as new.
   const std::string text =
       "# Written once, when the directory was formatted.\nversion=1\ncluster.id=" +
-      format.cluster_id + "\nnode.id=" + std::to_string(format.node_id) +
+      property_text(format.cluster_id) + "\nnode.id=" + std::to_string(format.node_id) +
       "\ndirectory.id=" + to_string(format.directory_id) +
       (format.holds_metadata ? "\nneeds.cluster.key=true\n" : "\nholds.metadata=false\n");
   return replace_file(env.disk, meta_file, Slice::copy_of(text), deadline());

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <string>
 
+#include "broker/protocol/produced_compression.h"
+#include "broker/protocol/record_parser.h"
+
 namespace faultline::protocol {
 namespace {
 
@@ -44,7 +47,8 @@ Result<> check_headers(RawRecord& record, Pause pause) {
   for (std::int32_t i = 0; i < record.header_count; ++i) {
     if ((i + 1) % records_per_slice == 0) pause();
     RawHeader header;
-    if (!read_raw_header(record.headers, header)) return invalid("record header");
+    if (!parse_record_header<java_varint_bytes_max>(record.headers, header))
+      return invalid("record header");
   }
   if (!record.headers.empty()) return invalid("bytes after the record headers");
   return {};
@@ -74,7 +78,7 @@ Result<ProducedBatch> check_records(const BatchView& batch, Bytes records,
   for (std::int32_t i = 0; i < count; ++i) {
     const std::size_t bytes_before = records.size();
     if ((i + 1) % records_per_slice == 0) rules.pause();
-    if (!read_raw_record(records, record))
+    if (!parse_record<java_varint_bytes_max>(records, record))
       return invalid("record " + std::to_string(i) + " is cut or malformed");
     if (bytes_before - records.size() > record_bytes_max)
       return invalid("a record exceeds max.decompressed.message.bytes");
@@ -132,7 +136,8 @@ Result<ProducedBatch> check_produced(const Slice& records, const ProduceRules& r
   TRY(check_header(batch, rules));
   Slice plain = batch.records();
   if (batch.codec() != Codec::none)
-    plain = TRY(decompress(batch.codec(), plain, rules.decompressed_bytes_max, rules.pause));
+    plain =
+        TRY(decompress_produced(batch.codec(), plain, rules.decompressed_bytes_max, rules.pause));
   ProducedBatch produced = TRY(check_records(batch, plain, rules));
   produced.batch = TRY(recompress(batch, plain, rules));
   return produced;

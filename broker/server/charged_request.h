@@ -30,6 +30,29 @@ struct RequestSlot {
   void (*clear)(void* object);
 };
 
+/// What a request has, or may have.
+struct RequestSize {
+  std::size_t elements = 0;
+  std::size_t text_bytes = 0;
+
+  RequestSize operator+(RequestSize other) const {
+    return {elements + other.elements, text_bytes + other.text_bytes};
+  }
+  bool exceeds(RequestSize most) const {
+    return elements > most.elements || text_bytes > most.text_bytes;
+  }
+};
+
+/// Returns the limits that follow from max.request.elements.
+RequestSize size_for_elements(std::size_t elements_max);
+/// Returns what `reader` has read, if it began with the limits `most`.
+RequestSize size_read(const codec::Reader& reader, RequestSize most);
+
+/// Decodes `body` into `slot`. Returns: the memory to charge for it, without its descriptions.
+/// Errors: as decode.
+Result<std::size_t> decode_within(RequestSize most, const protocol::RequestHeader& header,
+                                  const Slice& body, const RequestSlot& slot);
+
 /// Decodes `body` into `slot`. Suspends until there is memory. Returns: the memory that was
 /// charged.
 /// Errors: as decode; cancelled. The detail identifies the request and its client, because the

@@ -16,6 +16,7 @@
 #include "broker/server/handlers/quotas/handlers.h"
 #include "broker/server/handlers/share/handlers.h"
 #include "broker/server/handlers/transactions/handlers.h"
+#include "broker/server/request_parts.h"
 #include "broker/share/manager.h"
 
 namespace faultline {
@@ -56,6 +57,32 @@ Result<FinishRequest> defer_handled(BrokerCall call) {
         return handle(taken.context, request);
       }
     });
+  });
+}
+
+/// Starts a request that is a list of independent entries, of which it may have one for each topic
+/// or ACL. `results` is the list in the response.
+template <class Request, Rule<Request> rule, auto results>
+Result<FinishRequest> defer_in_parts(BrokerCall deferred) {
+  return defer(std::move(deferred), [](const BrokerCall& call) -> Result<Reply> {
+    Request request;
+    const RequestSlot slot(request);
+    std::optional<RequestParts> parts =
+        RequestParts::divide(call.context, call.header, call.body, slot);
+    const auto respond = [&] {
+      return screened(rule, call, request, [&] { return handle(call.context, request); });
+    };
+    if (parts) {
+      return parts->serve([&] {
+        auto response = respond();
+        parts->add(response, response.*results);
+      });
+    }
+
+    MemoryCharge memory = TRY(decode_call(call, request));
+    Reply reply = reply_to(call.context.caller, call.header, respond(), std::move(memory));
+    reply.memory.correct_to(reply.frame.front().held_bytes());
+    return reply;
   });
 }
 
@@ -177,6 +204,8 @@ Result<FinishRequest> start_versions(BrokerCall call);
 
 template <class Request, Rule<Request> rule>
 constexpr BrokerApi handled{Request::api_key, defer_handled<Request, rule>, Guard::rule};
+template <class Request, Rule<Request> rule, auto results>
+constexpr BrokerApi in_parts{Request::api_key, defer_in_parts<Request, rule, results>, Guard::rule};
 template <class Request, Rule<Request> rule>
 constexpr BrokerApi forwarded{Request::api_key, defer_forwarded<Request, rule>, Guard::rule};
 template <class Request, Rule<Request> rule>
@@ -211,7 +240,8 @@ constexpr std::array broker_rows{
     BrokerApi{ApiKey::sasl_handshake, start_outside_login<protocol::SaslHandshakeResponse>,
               Guard::none},
     BrokerApi{ApiKey::api_versions, start_versions, Guard::none},
-    handled<protocol::CreateTopicsRequest, rule::create_topics>,
+    in_parts<protocol::CreateTopicsRequest, rule::create_topics,
+             &protocol::CreateTopicsResponse::topics>,
     handled<protocol::DeleteTopicsRequest, rule::delete_topics>,
     handled<protocol::DeleteRecordsRequest, rule::delete_records>,
     handled<protocol::InitProducerIdRequest, rule::init_producer>,
@@ -222,22 +252,27 @@ constexpr std::array broker_rows{
     handled<protocol::WriteTxnMarkersRequest, rule::write_markers>,
     for_group<protocol::TxnOffsetCommitRequest, rule::commit_offsets>,
     handled<protocol::DescribeAclsRequest, rule::cluster<Operation::describe>>,
-    handled<protocol::CreateAclsRequest, rule::cluster<Operation::alter>>,
+    in_parts<protocol::CreateAclsRequest, rule::cluster<Operation::alter>,
+             &protocol::CreateAclsResponse::results>,
     handled<protocol::DeleteAclsRequest, rule::cluster<Operation::alter>>,
-    handled<protocol::DescribeConfigsRequest, rule::describe_configs>,
-    handled<protocol::AlterConfigsRequest, rule::alter_configs>,
+    in_parts<protocol::DescribeConfigsRequest, rule::describe_configs,
+             &protocol::DescribeConfigsResponse::results>,
+    in_parts<protocol::AlterConfigsRequest, rule::alter_configs,
+             &protocol::AlterConfigsResponse::responses>,
     handled<protocol::AlterReplicaLogDirsRequest, rule::cluster<Operation::alter>>,
     handled<protocol::DescribeLogDirsRequest, rule::cluster<Operation::describe>>,
     BrokerApi{ApiKey::sasl_authenticate, start_outside_login<protocol::SaslAuthenticateResponse>,
               Guard::none},
-    handled<protocol::CreatePartitionsRequest, rule::alter_topics>,
+    in_parts<protocol::CreatePartitionsRequest, rule::alter_topics,
+             &protocol::CreatePartitionsResponse::results>,
     turned_off<protocol::CreateDelegationTokenRequest>,
     turned_off<protocol::RenewDelegationTokenRequest>,
     turned_off<protocol::ExpireDelegationTokenRequest>,
     turned_off<protocol::DescribeDelegationTokenRequest>,
     for_group<protocol::DeleteGroupsRequest, rule::delete_groups>,
     forwarded<protocol::ElectLeadersRequest, rule::cluster<Operation::alter>>,
-    handled<protocol::IncrementalAlterConfigsRequest, rule::alter_configs>,
+    in_parts<protocol::IncrementalAlterConfigsRequest, rule::alter_configs,
+             &protocol::IncrementalAlterConfigsResponse::responses>,
     forwarded<protocol::AlterPartitionReassignmentsRequest, rule::cluster<Operation::alter>>,
     forwarded<protocol::ListPartitionReassignmentsRequest, rule::cluster<Operation::describe>>,
     for_group<protocol::OffsetDeleteRequest, rule::delete_offsets>,

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/admin/admin_command.h"
+#include "cli/admin/removed_settings.h"
 #include "reports/json_text.h"
 
 namespace faultline::cli {
@@ -100,6 +101,7 @@ ExitCode config(const ConfigOptions& options) {
           return ExitCode::ok;
         }
         const std::vector<ConfigChange> changes = TRY(parse_changes(options));
+        TRY(check_removed_settings(cluster, resource, changes));
         TRY(cluster.admin.change_configs(resource, changes, cluster.deadline()));
         fmt::print("changed {} {}\n", options.kind, options.name);
         for (const ConfigChange& change : changes) {

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/admin/admin_command.h"
+#include "cli/admin/removed_settings.h"
 #include "cli/admin/topic_compaction.h"
 #include "reports/json_text.h"
 
@@ -134,8 +135,9 @@ class TopicCommand {
                    "nothing to change: give --set, --unset or --partitions");
     }
 
-    if (!changes.empty())
-      TRY(admin_.change_configs({ResourceType::topic, options_.topic}, changes, deadline()));
+    const ConfigResource resource{ResourceType::topic, options_.topic};
+    TRY(check_removed_settings(cluster_, resource, changes));
+    if (!changes.empty()) TRY(admin_.change_configs(resource, changes, deadline()));
     if (options_.partitions >= 0)
       TRY(admin_.create_partitions(options_.topic, options_.partitions, deadline()));
     fmt::print("altered {}\n", options_.topic);

@@ -19,10 +19,8 @@ Result<client::Properties> read_client_properties(Env& env, const std::string& p
   if (path.empty()) return properties;
   const Result<std::string> text = env.secrets.read_file(path);
   if (!text) return Error(Errc::invalid_argument, "--command-config: " + to_string(text.error()));
-  TRY(parse_properties(path, *text, [&](std::string_view key, std::string_view value) {
-    properties.insert_or_assign(std::string(key), value);
-    return Result<>();
-  }));
+  for (const PropertyPair& pair : TRY(load_properties(path, *text)))
+    properties.insert_or_assign(pair.key, java_trimmed(pair.value));
   return properties;
 }
 

@@ -59,11 +59,11 @@ Result<> create_cluster_security(const std::string& directory, const std::string
       fmt::format(
           "{}sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required "
           "username=\"{}\" password=\"{}\";\nssl.truststore.type=PEM\nssl.truststore.location={}\n",
-          common, administrator, password, trusted)));
+          common, administrator, password, ascii_property_text(trusted))));
   return write_private_file(
       directory + "/client.properties",
       fmt::format("{}sasl.username={}\nsasl.password={}\nssl.ca.location={}\n", common,
-                  administrator, password, trusted));
+                  administrator, password, property_text(trusted)));
 }
 
 Result<> issue_node_certificate(const std::string& directory, const std::string& node_directory,
@@ -87,8 +87,8 @@ std::string security_properties(const std::string& directory, const std::string&
       "sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512\n"
       "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n"
       "super.users=User:{}\n",
-      absolute_path(node_directory, "keystore.pem"), absolute_path(directory, "ca.pem"),
-      administrator);
+      property_text(absolute_path(node_directory, "keystore.pem")),
+      property_text(absolute_path(directory, "ca.pem")), administrator);
 }
 
 Result<std::string> administrator_of(const std::string& directory) {

@@ -317,7 +317,7 @@ std::string LocalCluster::properties_of(const ClusterNode& node) const {
     set(key, std::to_string(std::clamp(brokers, 1, default_replication_max)));
 
   for (const std::string& setting : state_.settings)
-    text += is_for_zookeeper(state_, setting) ? "" : setting + "\n";
+    text += is_for_zookeeper(state_, setting) ? "" : property_text(setting) + "\n";
   return text;
 }
 

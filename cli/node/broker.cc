@@ -32,7 +32,7 @@ std::string machine_name() {
 
 startup::Machine this_machine() {
   startup::Machine machine;
-  machine.read_file = [](const std::string& path) { return read_file(path); };
+  machine.read_file = read_settings_text;
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view text = *entry;
     machine.variables.emplace(text.substr(0, text.find('=')), text.substr(text.find('=') + 1));
@@ -108,7 +108,8 @@ Result<BrokerConfig> read_broker_settings(const BrokerOptions& options) {
   sources.host_name = machine_name();
   sources.machine = this_machine();
   if (!options.config.empty())
-    sources.file = TRY(startup::settings_in_file(options.config, TRY(read_file(options.config))));
+    sources.file =
+        TRY(startup::settings_in_file(options.config, TRY(read_settings_text(options.config))));
 
   for (const std::string& setting : options.settings) {
     const std::size_t equals = setting.find('=');

@@ -7,9 +7,13 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <cerrno>
 #include <chrono>
 #include <csignal>
+#include <cstdio>
+#include <cstring>
 #include <fstream>
+#include <memory>
 #include <sstream>
 
 namespace faultline::cli {
@@ -42,6 +46,22 @@ Result<std::string> read_file(const std::string& path) {
   std::ostringstream text;
   text << file.rdbuf();
   return text.str();
+}
+
+Result<std::string> read_settings_text(const std::string& path) {
+  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), "re"),
+                                                             std::fclose);
+  // The file may be a pipe or a device, whose size is not known in advance.
+  std::string text(Secrets::file_bytes_max + 1, '\0');
+  if (file != nullptr) text.resize(std::fread(text.data(), 1, text.size(), file.get()));
+  if (file == nullptr || std::ferror(file.get()) != 0)
+    return Error(Errc::not_found, fmt::format("cannot read {}: {}", path, std::strerror(errno)));
+  if (text.size() > Secrets::file_bytes_max)
+    return Error(Errc::invalid_argument,
+                 fmt::format("{} is too large: a file of settings has at most {} MiB", path,
+                             Secrets::file_bytes_max >> 20));
+  text.shrink_to_fit();
+  return text;
 }
 
 std::string explain_end(const Error& error, const std::string& data_directory) {

@@ -12,6 +12,9 @@ namespace faultline::cli {
 
 /// Errors: not_found.
 Result<std::string> read_file(const std::string& path);
+/// Reads a server's settings, or a file that they name. The limit is that of a client's file and of
+/// a key store. Errors: not_found; invalid_argument (more than Secrets::file_bytes_max).
+Result<std::string> read_settings_text(const std::string& path);
 
 /// These functions parse the values of --log-level, --log-format and --io. Errors:
 /// invalid_argument.

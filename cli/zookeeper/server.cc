@@ -26,14 +26,14 @@ constexpr std::int64_t log_lines_per_second = 20;
 
 Result<> read_zoo_cfg(ServerConfig& config, const std::string& file) {
   return parse_properties(
-      file, TRY(read_file(file)),
+      file, TRY(read_settings_text(file)),
       [&](std::string_view key, std::string_view value) { return config.set(key, value); });
 }
 
 /// Sets the server's id from the file `myid`. The file is optional if there is only one member.
 Result<> read_myid(ServerConfig& config) {
   const std::string file = config.data_directory + "/myid";
-  const Result<std::string> text = read_file(file);
+  const Result<std::string> text = read_settings_text(file);
   if (!text && config.members.size() == 1) {
     config.id = config.members.begin()->first;
     return {};

@@ -43,7 +43,6 @@ INVALID_REPLICATION_FACTOR = 38
 INVALID_CONFIG = 40
 INVALID_REQUEST = 42
 LOG_DIR_NOT_FOUND = 57
-UNSUPPORTED_COMPRESSION_TYPE = 76
 INVALID_RECORD = 87
 
 GZIP = 1
@@ -255,7 +254,8 @@ class OneBroker(unittest.TestCase):
             [-1, 0, 0, 1000, 0, [["zstd-0", [[0, 0, 1000]]]]],
             "i[s[ihqq[qq]y]]",
         )
-        self.assertEqual(old[1][0][1][0][1], UNSUPPORTED_COMPRESSION_TYPE)
+        _, error, *_, records = old[1][0][1][0]
+        self.assertEqual((error, records), (OK, self.client.fetch("zstd-0")))
 
     def test_size_limits_hold_for_what_a_batch_becomes(self):
         self.create("grows", ("compression.type", "uncompressed"), ("max.message.bytes", "5000"))

@@ -55,9 +55,6 @@ std::size_t response_bytes_max(const std::vector<FetchTarget>& targets, std::siz
 /// From this version on, clients can be redirected to a follower, and followers serve them.
 constexpr protocol::Version racks_since = 11;
 
-/// Clients that know zstd use this version or a later one (KIP-110).
-constexpr protocol::Version zstd_readers_since = 10;
-
 /// Returns the number of bytes that a read would find now, up to `enough`. An out-of-range offset
 /// counts as enough, so that the client gets the error without delay.
 std::size_t readable_bytes(const std::vector<FetchTarget>& targets, std::size_t enough,
@@ -99,16 +96,6 @@ void refuse_forbidden(HandlerContext context, std::vector<FetchTarget>& targets)
     const bool is_forbidden = !may_read(context, target.partition->topic_partition().topic);
     if (is_forbidden) refuse_fetch(*target.response, ErrorCode::topic_authorization_failed);
     return is_forbidden;
-  });
-}
-
-/// Refuses the partitions whose batches the broker compresses with zstd, and removes them from
-/// `targets`.
-void refuse_zstd_topics(std::vector<FetchTarget>& targets) {
-  std::erase_if(targets, [](const FetchTarget& target) {
-    const bool is_zstd = target.partition->config().compression_type == "zstd";
-    if (is_zstd) refuse_fetch(*target.response, ErrorCode::unsupported_compression_type);
-    return is_zstd;
   });
 }
 
@@ -196,7 +183,6 @@ Result<std::optional<FetchResult>> handle_consumer_fetch(HandlerContext context,
   if (repairs && reader == Reader::consumer) from = ReadFrom::any_log;
 
   refuse_unreadable(targets, from);
-  if (version < zstd_readers_since) refuse_zstd_topics(targets);
   const bool diverged = respond_to_diverged(targets);
   const bool redirected =
       !request.rack_id.empty() && redirect_to_preferred_replicas(targets, request.rack_id);

@@ -1,5 +1,9 @@
 #include "runtime/asio/real_network.h"
 
+#include <cstddef>
+#include <set>
+
+#include "runtime/asio/joined_listener.h"
 #include "runtime/asio/real_clock.h"
 #include "runtime/sync.h"
 
@@ -15,6 +19,44 @@ constexpr Duration bind_retry = 20ms;
 // Each name has at most one lookup at a time. With a slow name server, the lookups of a cluster's
 // names must not wait for each other.
 constexpr std::size_t lookup_threads_max = 32;
+
+// The port that the kernel chooses for a name's first address may be taken on another address.
+constexpr int chosen_ports_max = 100;
+
+/// Returns the addresses that need a socket. IPv4 comes first, because Kafka's Java clients try no
+/// other addresses if a name has both kinds.
+std::vector<SocketAddress> addresses_to_bind(const std::vector<SocketAddress>& addresses) {
+  constexpr std::string_view mapped_ipv4 = "::ffff:";
+  std::vector<SocketAddress> ipv4;
+  std::vector<SocketAddress> ipv6;
+  std::set<std::string> seen;
+  for (const SocketAddress& address : addresses) {
+    Endpoint endpoint = to_endpoint(address.get());
+    if (endpoint.host.starts_with(mapped_ipv4) && endpoint.host.contains('.'))
+      endpoint.host.erase(0, mapped_ipv4.size());
+    if (!seen.insert(endpoint.host).second) continue;
+    if (endpoint.host == "::") return {address};  // This wildcard includes IPv4.
+
+    const auto* v6 = reinterpret_cast<const sockaddr_in6*>(address.get());
+    if (!endpoint.host.contains(':')) {
+      ipv4.push_back(numeric_address(endpoint).at(0));
+    } else if (!IN6_IS_ADDR_LINKLOCAL(&v6->sin6_addr) || v6->sin6_scope_id != 0) {
+      ipv6.push_back(address);
+    }
+  }
+
+  if (seen.contains("0.0.0.0"))
+    std::erase_if(ipv4, [](const auto& one) { return to_endpoint(one.get()).host != "0.0.0.0"; });
+  ipv4.insert(ipv4.end(), ipv6.begin(), ipv6.end());
+  // A link-local address without an interface cannot be bound, and the kernel's error says so.
+  return ipv4.empty() ? addresses : ipv4;
+}
+
+SocketAddress with_port(SocketAddress address, std::uint16_t port) {
+  static_assert(offsetof(sockaddr_in, sin_port) == offsetof(sockaddr_in6, sin6_port));
+  reinterpret_cast<sockaddr_in*>(&address.storage)->sin_port = htons(port);
+  return address;
+}
 
 }  // namespace
 
@@ -44,22 +86,39 @@ Result<> RealNetwork::check_name(const std::string& host) {
   return numeric_address({host, 0}).empty() ? names_.check(host) : Result<>();
 }
 
-Result<std::unique_ptr<Listener>> RealNetwork::listen_with_retries(const SocketAddress& address) {
-  const Time give_up = after(machine_now(), bind_timeout);
-  for (;;) {
-    Result<std::unique_ptr<Listener>> listener = reactor_.listen(address);
-    if (listener.has_value() || !(listener.error() == Errc::address_in_use) ||
-        machine_now() >= give_up)
-      return listener;
-    TRY(sleep_until(after(machine_now(), bind_retry)));
+/// Listens on the same port of each address that this machine has. A hosts file may name ::1 on a
+/// machine without IPv6, and DNS may name the addresses of other machines too.
+Result<std::unique_ptr<Listener>> RealNetwork::listen_on_each(
+    const std::vector<SocketAddress>& addresses) {
+  std::vector<std::unique_ptr<Listener>> listeners;
+  Error foreign(Errc::unreachable);
+  for (const SocketAddress& address : addresses) {
+    Result<std::unique_ptr<Listener>> listener = reactor_.listen(
+        listeners.empty() ? address : with_port(address, listeners.front()->local().port));
+    if (!listener && listener.error() != Errc::unreachable) return listener;
+    if (listener) {
+      listeners.push_back(*std::move(listener));
+    } else {
+      foreign = listener.error();
+    }
   }
+  if (listeners.empty()) return foreign;
+  return join_listeners(std::move(listeners));
 }
 
 Result<std::unique_ptr<Listener>> RealNetwork::listen(const Endpoint& local) {
   ENSURE(Fiber::current() != nullptr);
   if (Fiber::current()->cancelled()) return Error(Errc::cancelled);
-  const std::vector<SocketAddress> addresses = TRY(resolve(local, no_deadline));
-  return listen_with_retries(addresses.front());
+  const std::vector<SocketAddress> addresses = addresses_to_bind(TRY(resolve(local, no_deadline)));
+
+  const Time give_up = after(machine_now(), bind_timeout);
+  for (int attempts = 1;; ++attempts) {
+    Result<std::unique_ptr<Listener>> listener = listen_on_each(addresses);
+    if (listener || listener.error() != Errc::address_in_use) return listener;
+    if (local.port == 0 && attempts < chosen_ports_max) continue;
+    if (machine_now() >= give_up) return listener;
+    TRY(sleep_until(after(machine_now(), bind_retry)));
+  }
 }
 
 Result<std::unique_ptr<Stream>> RealNetwork::connect(const Endpoint& peer, Time deadline) {

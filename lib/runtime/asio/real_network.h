@@ -1,4 +1,5 @@
-// RealNetwork adds host name resolution to the reactor, which handles only addresses.
+// RealNetwork adds host name resolution to the reactor, which handles only addresses. A listener
+// on a name accepts at all of its addresses.
 #pragma once
 
 #include <memory>
@@ -23,7 +24,7 @@ class RealNetwork final : public Network, public NameChecker {
 
  private:
   Result<std::vector<SocketAddress>> resolve(const Endpoint& endpoint, Time deadline);
-  Result<std::unique_ptr<Listener>> listen_with_retries(const SocketAddress& address);
+  Result<std::unique_ptr<Listener>> listen_on_each(const std::vector<SocketAddress>& addresses);
 
   Reactor& reactor_;
   /// Lookups have their own lane, because a name server that is down blocks a thread for seconds.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/properties.h"
 #include "harness/real/real_servers.h"
 #include "harness/systems/broker/cluster/cluster_plan.h"
 #include "harness/systems/kafka/spec/server_settings.h"
@@ -31,7 +32,7 @@ std::string properties_text(const Scenario& scenario, const BrokerConfig& config
   }
 
   std::string text;
-  for (const auto& [key, value] : settings) text += key + "=" + value + "\n";
+  for (const auto& [key, value] : settings) text += key + "=" + ascii_property_text(value) + "\n";
   return text;
 }
 

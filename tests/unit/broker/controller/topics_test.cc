@@ -474,7 +474,8 @@ TEST_CASE("controller: settings are changed key by key, and invalid settings are
               {{"segment.ms", "9"}, {"retention.ms", std::nullopt}}) == ErrorCode::none);
   CHECK(cluster.image().config(ConfigScope::topic, "orders") ==
         metadata::ConfigValues{{"segment.ms", "9"}});
-  CHECK(alter(ConfigScope::topic, "orders", {{"no.such.key", std::nullopt}}) ==
+  CHECK(alter(ConfigScope::topic, "orders", {{"no.such.key", std::nullopt}}) == ErrorCode::none);
+  CHECK(alter(ConfigScope::broker, "1", {{"no.such.key", std::nullopt}}) ==
         ErrorCode::invalid_config);
   CHECK(alter(ConfigScope::broker, "1", {{"x", "1"}}) == ErrorCode::none);
   CHECK(alter(ConfigScope::broker, "", {{"x", "1"}}) == ErrorCode::none);

@@ -158,7 +158,7 @@ TEST_CASE("control: one call replaces a configuration, the other changes setting
   CHECK(change("retention.ms", 0, "9") == ErrorCode::none);
   CHECK(change("segment.ms", 1, std::nullopt) == ErrorCode::none);
   CHECK(values() == metadata::ConfigValues{{"retention.ms", "9"}});
-  CHECK(change("no.such.key", 1, std::nullopt) == ErrorCode::invalid_config);
+  CHECK(change("no.such.key", 1, std::nullopt) == ErrorCode::none);
   CHECK(change("retention.ms", 0, std::nullopt) == ErrorCode::invalid_request);
   CHECK(change("retention.ms", 2, "9") == ErrorCode::invalid_config);
   CHECK(change("retention.ms", 9, "9") == ErrorCode::invalid_request);

@@ -120,7 +120,10 @@ Result<SettingsFile> read_properties(std::string_view name, std::string_view tex
   // Spring divides a file into documents, each of which may have a profile. This map is keyed by
   // the number of the line that ends each document.
   std::map<std::size_t, std::vector<Statement>> documents{{SIZE_MAX, {}}};
-  const std::vector<std::string_view> lines = list_items(text, "\n");
+  static const RE2 line_end("\r\n?", RE2::Latin1);
+  std::string with_line_feeds(text);
+  RE2::GlobalReplace(&with_line_feeds, line_end, "\n");
+  const std::vector<std::string_view> lines = list_items(with_line_feeds, "\n");
   for (std::size_t i = 0; i < lines.size(); ++i) {
     if (lines[i] == "#---" || lines[i] == "!---") documents.try_emplace(i + 1);
   }
