@@ -7,6 +7,8 @@ import subprocess
 import time
 
 import pytest
+from bench.versus.java import KAFKA_VERSION, fetch_jars
+from cluster import Cluster
 from confluent_kafka.admin import (
     AdminClient,
     AlterConfigOpType,
@@ -14,9 +16,6 @@ from confluent_kafka.admin import (
     ConfigResource,
     NewTopic,
 )
-
-from bench.versus.java import KAFKA_VERSION, fetch_jars
-from cluster import Cluster
 from ecosystem.jvm import LOGGER, OPTIONS
 
 pytestmark = [pytest.mark.nightly(every=3), pytest.mark.serial, pytest.mark.needs("java", "mvn")]

@@ -1,4 +1,4 @@
-"""Runs the programs of this folder. Each reads inputs in hexadecimal, and prints a line for each."""
+"""Runs the programs of this folder, which read inputs in hexadecimal and print a line for each."""
 
 import subprocess
 from pathlib import Path

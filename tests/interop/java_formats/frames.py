@@ -56,7 +56,7 @@ def xxh32(data):
     lanes = [p1 + p2, p2, 0, -p1]
     for index, (word,) in enumerate(struct.iter_unpack("<I", data[:whole])):
         lanes[index % 4] = rotated(lanes[index % 4] + word * p2, 13) * p1
-    value = len(data) + (sum(map(rotated, lanes, (1, 7, 12, 18))) if whole else p5)
+    value = len(data) + (sum(map(rotated, lanes, (1, 7, 12, 18), strict=True)) if whole else p5)
     for (word,) in struct.iter_unpack("<I", data[whole:words]):
         value = rotated(value + word * p3, 17) * p4
     for byte in data[words:]:
