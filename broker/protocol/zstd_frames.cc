@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "broker/protocol/zstd_literals.h"
 #include "broker/protocol/zstd_sequences.h"
 
 namespace faultline::protocol {
@@ -61,27 +62,6 @@ Result<ZstdHeader> take_zstd_header(Bytes& bytes) {
   return header;
 }
 
-/// Consumes the literals section of a block (section 3.1.1.3.1), and returns its decompressed size.
-Result<std::uint64_t> take_zstd_literals(Bytes& block) {
-  enum Kind : std::uint8_t { raw, run };
-  if (block.empty()) return bad_zstd("a compressed block without literals");
-  const unsigned kind = block.front() & 3U;
-  const unsigned format = block.front() >> 2 & 3U;
-  if (kind == raw || kind == run) {
-    constexpr std::array<std::size_t, 4> header_bytes{1, 2, 1, 3};
-    const std::uint64_t header = TRY(take_zstd_number(block, header_bytes[format]));
-    const std::uint64_t size = header >> (header_bytes[format] == 1 ? 3 : 4);
-    TRY(take_zstd_bytes(block, kind == raw ? size : 1));
-    return size;
-  }
-
-  constexpr std::array<std::size_t, 4> size_bits{10, 10, 14, 18};
-  const std::size_t bits = size_bits[format];
-  const std::uint64_t sizes = TRY(take_zstd_number(block, (4 + 2 * bits) / 8)) >> 4;
-  TRY(take_zstd_bytes(block, sizes >> bits));
-  return sizes & ((std::uint64_t{1} << bits) - 1);
-}
-
 class ZstdChecker {
  public:
   ZstdChecker(Bytes bytes, std::size_t bytes_max, Pause pause)
@@ -113,11 +93,12 @@ class ZstdChecker {
 
     const std::size_t total_before = total_;
     const std::uint64_t block_bytes_max = std::min(header.window_bytes, zstd_block_bytes_max);
+    ZstdLiterals literals;
     ZstdSequences sequences(header.window_bytes);
     for (bool is_last = false; !is_last; pause_()) {
       const std::uint64_t word = TRY(take_zstd_number(rest_, 3));
       is_last = (word & 1) != 0;
-      const std::uint64_t size = TRY(check_block(word >> 1 & 3, word >> 3, sequences));
+      const std::uint64_t size = TRY(check_block(word >> 1 & 3, word >> 3, literals, sequences));
       if (std::max(size, word >> 3) > block_bytes_max)
         return bad_zstd("a block is larger than its window, or than 128 KiB");
       total_ += size;
@@ -131,15 +112,16 @@ class ZstdChecker {
   }
 
   /// Consumes a block's content, and returns its decompressed size.
-  Result<std::uint64_t> check_block(std::uint64_t kind, std::uint64_t size,
+  Result<std::uint64_t> check_block(std::uint64_t kind, std::uint64_t size, ZstdLiterals& literals,
                                     ZstdSequences& sequences) {
     if (kind == reserved) return bad_zstd("unknown kind of block");
     Bytes block = TRY(take_zstd_bytes(rest_, kind == run ? 1 : size));
     if (kind != compressed) return size;
-    const std::uint64_t literals = TRY(take_zstd_literals(block));
+    const std::optional<std::size_t> literal_bytes = literals.take(block);
+    if (!literal_bytes) return bad_zstd("a block has damaged literals");
     const std::optional<std::uint64_t> matches = sequences.match_bytes(block);
     if (!matches) return bad_zstd("a block has damaged sequences");
-    return literals + *matches;
+    return *literal_bytes + *matches;
   }
 
   Error too_large() const {

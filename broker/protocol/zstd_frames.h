@@ -2,7 +2,8 @@
 //
 // libzstd ignores the window when it has a frame and room for all of its output, whereas Java reads
 // through 16 KiB. Before version 1.5.6 it also accepts damaged sequences, which the newer copy in
-// zstd-jni refuses. So this code decodes the sequences, but produces no output.
+// zstd-jni refuses, and each version makes other bytes of damaged literals. So this code walks
+// through both, but produces no output.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +15,7 @@
 namespace faultline::protocol {
 
 /// Returns the decompressed size of the frames in `bytes`. It checks their windows, the sizes of
-/// their blocks, and their sequences. Literals and checksums are left to the library.
+/// their blocks, their literals and their sequences. Checksums are left to the library.
 ///
 /// Errors: malformed; too_large if the size exceeds `bytes_max`.
 Result<std::size_t> check_zstd_frames(Bytes bytes, std::size_t bytes_max, Pause pause = no_pause);

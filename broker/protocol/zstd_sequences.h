@@ -1,6 +1,6 @@
 // Decodes the sequences section of compressed zstd blocks, for zstd_frames.h.
 //
-// Source: RFC 8878, sections 3.1.1.3.2 (sequences), 3.1.1.5 (repeat offsets) and 4.1 (FSE).
+// Source: RFC 8878, sections 3.1.1.3.2 (sequences) and 3.1.1.5 (repeat offsets).
 #pragma once
 
 #include <array>
@@ -8,22 +8,9 @@
 #include <cstdint>
 #include <optional>
 
-#include "base/bytes.h"
+#include "broker/protocol/zstd_fse.h"
 
 namespace faultline::protocol {
-
-/// One state of a decoding table. It stands for `base` plus a number of `extra_bits` bits.
-struct FseState {
-  std::uint32_t base;
-  std::uint16_t next_base;
-  std::uint8_t next_bits;
-  std::uint8_t extra_bits;
-};
-
-struct FseTable {
-  int accuracy_log = -1;  // The table has 2^accuracy_log states, or none yet.
-  std::array<FseState, 512> states;
-};
 
 /// Holds what a block inherits from the earlier blocks of its frame.
 class ZstdSequences {
