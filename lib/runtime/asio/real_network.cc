@@ -21,7 +21,7 @@ constexpr Duration bind_retry = 20ms;
 constexpr std::size_t lookup_threads_max = 32;
 
 // The port that the kernel chooses for a name's first address may be taken on another address.
-constexpr int chosen_ports_max = 100;
+constexpr std::size_t chosen_ports_max = 100;
 
 /// Returns the addresses that need a socket. IPv4 comes first, because Kafka's Java clients try no
 /// other addresses if a name has both kinds.
@@ -88,14 +88,13 @@ Result<> RealNetwork::check_name(const std::string& host) {
 
 /// Listens on the same port of each address that this machine has. A hosts file may name ::1 on a
 /// machine without IPv6, and DNS may name the addresses of other machines too.
-Result<std::unique_ptr<Listener>> RealNetwork::listen_on_each(
-    const std::vector<SocketAddress>& addresses) {
-  std::vector<std::unique_ptr<Listener>> listeners;
+Result<> RealNetwork::listen_on_each(const std::vector<SocketAddress>& addresses,
+                                     std::vector<std::unique_ptr<Listener>>& listeners) {
   Error foreign(Errc::unreachable);
   for (const SocketAddress& address : addresses) {
     Result<std::unique_ptr<Listener>> listener = reactor_.listen(
         listeners.empty() ? address : with_port(address, listeners.front()->local().port));
-    if (!listener && listener.error() != Errc::unreachable) return listener;
+    if (!listener && listener.error() != Errc::unreachable) return listener.error();
     if (listener) {
       listeners.push_back(*std::move(listener));
     } else {
@@ -103,7 +102,7 @@ Result<std::unique_ptr<Listener>> RealNetwork::listen_on_each(
     }
   }
   if (listeners.empty()) return foreign;
-  return join_listeners(std::move(listeners));
+  return {};
 }
 
 Result<std::unique_ptr<Listener>> RealNetwork::listen(const Endpoint& local) {
@@ -111,12 +110,21 @@ Result<std::unique_ptr<Listener>> RealNetwork::listen(const Endpoint& local) {
   if (Fiber::current()->cancelled()) return Error(Errc::cancelled);
   const std::vector<SocketAddress> addresses = addresses_to_bind(TRY(resolve(local, no_deadline)));
 
+  // These sockets stay open for now, so that the kernel does not choose their ports again.
+  std::vector<std::unique_ptr<Listener>> unusable;
   const Time give_up = after(machine_now(), bind_timeout);
-  for (int attempts = 1;; ++attempts) {
-    Result<std::unique_ptr<Listener>> listener = listen_on_each(addresses);
-    if (listener || listener.error() != Errc::address_in_use) return listener;
-    if (local.port == 0 && attempts < chosen_ports_max) continue;
-    if (machine_now() >= give_up) return listener;
+  for (;;) {
+    std::vector<std::unique_ptr<Listener>> listeners;
+    const Result<> bound = listen_on_each(addresses, listeners);
+    if (bound) return join_listeners(std::move(listeners));
+    if (bound.error() != Errc::address_in_use) return bound.error();
+    if (local.port == 0 && !listeners.empty() && unusable.size() < chosen_ports_max) {
+      unusable.push_back(std::move(listeners.front()));
+      continue;
+    }
+
+    if (machine_now() >= give_up) return bound.error();
+    listeners.clear();
     TRY(sleep_until(after(machine_now(), bind_retry)));
   }
 }

@@ -24,7 +24,8 @@ class RealNetwork final : public Network, public NameChecker {
 
  private:
   Result<std::vector<SocketAddress>> resolve(const Endpoint& endpoint, Time deadline);
-  Result<std::unique_ptr<Listener>> listen_on_each(const std::vector<SocketAddress>& addresses);
+  Result<> listen_on_each(const std::vector<SocketAddress>& addresses,
+                          std::vector<std::unique_ptr<Listener>>& listeners);
 
   Reactor& reactor_;
   /// Lookups have their own lane, because a name server that is down blocks a thread for seconds.

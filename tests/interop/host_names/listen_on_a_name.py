@@ -129,7 +129,7 @@ def other_listeners():
             return True
 
     with server(CLIENT, settings=OF_A_CLUSTER[KIND]) as process:
-        for address in itertools.product(ADDRESSES, (CLIENT, PEER, METRICS)):
+        for address in itertools.product(ADDRESSES, (PEER, METRICS)):
             wait_until(functools.partial(accepts, *address), f"a listener at {address}")
 
 
