@@ -383,8 +383,7 @@ ExitCode add(const ClusterOptions& options) {
 /// Removes the node from the voters, if it is a voter. Refuses if partitions would lose a replica.
 ClientResult<ExitCode> prepare_removal(const Administration& brokers,
                                        const ClusterOptions& options) {
-  if (!options.force && !TRY(check_drained(brokers, "cluster", options.node)))
-    return ExitCode::failed;
+  if (!TRY(may_remove(brokers, "cluster", options.node, options.force))) return ExitCode::failed;
   TRY(admin::take_vote(brokers, options.node));
   return ExitCode::ok;
 }
