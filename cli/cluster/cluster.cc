@@ -215,7 +215,7 @@ ordered_json status_json(const LocalCluster& cluster, const ClusterView& view) {
   for (const auto& [id, node] : cluster.state().nodes) {
     const auto share = view.brokers.find(id);
     const bool runs = state_of(node.process) != ProcessState::gone;
-    const bool known = share != view.brokers.end();
+    const bool known = share != view.brokers.end() && view.hidden.empty();
     const std::string mode = mode_of(node);
     json["nodes"].push_back(
         {{"node", id},
@@ -256,6 +256,7 @@ void print_status(const LocalCluster& cluster, const ClusterView& view) {
   for (const LinkFault& fault : cluster.state().faults) fmt::print("{}\n", link_fault_text(fault));
   if (cluster.state().has_proxy && state_of(cluster.state().proxy) == ProcessState::gone)
     fmt::print("the proxy is not running; `faultline cluster up` starts it\n");
+  if (!view.hidden.empty()) fmt::print("this may be incomplete: {}\n", view.hidden);
   if (view.leaderless > 0) fmt::print("{} partitions have no leader\n", view.leaderless);
   if (!view.failure_reason.empty())
     fmt::print("the leaders are unknown: {}\n", view.failure_reason);

@@ -17,7 +17,9 @@ ClientResult<> look(Admin& admin, Time deadline, ClusterView& view) {
   for (const auto& [id, broker] : TRY(admin.describe_cluster(deadline)).brokers)
     view.brokers[id].is_fenced = broker.is_fenced;
 
-  for (const auto& [name, topic] : TRY(list_all_topics(admin.cluster(), deadline))) {
+  const TopicListing listing = TRY(list_visible_topics(admin.cluster(), deadline));
+  if (!listing.completeness) view.hidden = to_string(listing.completeness.error());
+  for (const auto& [name, topic] : listing.topics) {
     for (const auto& [index, partition] : topic.partitions) {
       if (partition.leader < 0) ++view.leaderless;
       if (partition.leader >= 0) ++view.brokers[partition.leader].leads;
