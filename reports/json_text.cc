@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 
 namespace faultline::reports {
 namespace {

@@ -7,7 +7,7 @@
 #include <span>
 #include <vector>
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 
 namespace faultline::reports {
 

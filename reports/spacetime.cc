@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 #include "reports/finding.h"
 #include "reports/grid.h"
 

@@ -8,7 +8,7 @@
 #include <optional>
 #include <set>
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 #include "broker/config/container_key.h"
 #include "broker/health/tls_stores.h"
 #include "quorum/raft/identity.h"

@@ -1,6 +1,6 @@
 #include "broker/replica/limit_refusals.h"
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 
 namespace faultline {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 #include "broker/replica/replicas.h"
 
 namespace faultline::share {

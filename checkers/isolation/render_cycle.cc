@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 #include "checkers/isolation/versions.h"
 
 namespace faultline::transactions {

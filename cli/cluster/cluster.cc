@@ -204,7 +204,7 @@ ordered_json status_json(const LocalCluster& cluster, const ClusterView& view) {
       {"bootstrap", bootstrap_of(cluster.addresses())},
       {"zookeeper", bootstrap_of(cluster.zookeeper_addresses())},
       {"quorum_leader", view.quorum_leader ? ordered_json(*view.quorum_leader) : ordered_json()},
-      {"leaderless", view.leaderless},
+      {"leaderless", view.hidden.empty() ? ordered_json(view.leaderless) : ordered_json()},
       {"failure_reason",
        view.failure_reason.empty() ? ordered_json() : ordered_json(view.failure_reason)},
       {"faults", ordered_json::array()},
@@ -306,6 +306,12 @@ Result<> restart(const ClusterOptions& options) {
   }
   TRY(cluster->wait_ready({options.node}, options.timeout_ms));
   TRY(cluster->wait_in_sync(options.node, options.timeout_ms));
+  if (TRY(cluster->node(options.node))->is_broker) {
+    const ClusterView view =
+        look_at_cluster(cluster->informants(), status_timeout_ms, cluster->client_file());
+    if (!view.hidden.empty())
+      return Error(Errc::closed, "the node runs, but is not known to be in sync: " + view.hidden);
+  }
   fmt::print("node {} serves\n", options.node);
   return {};
 }

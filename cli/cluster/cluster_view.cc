@@ -18,7 +18,10 @@ ClientResult<> look(Admin& admin, Time deadline, ClusterView& view) {
     view.brokers[id].is_fenced = broker.is_fenced;
 
   const TopicListing listing = TRY(list_visible_topics(admin.cluster(), deadline));
-  if (!listing.completeness) view.hidden = to_string(listing.completeness.error());
+  if (!listing.completeness) {
+    if (!is_denial(listing.completeness.error())) return listing.completeness.error();
+    view.hidden = listing.completeness.error().detail;
+  }
   for (const auto& [name, topic] : listing.topics) {
     for (const auto& [index, partition] : topic.partitions) {
       if (partition.leader < 0) ++view.leaderless;

@@ -539,7 +539,6 @@ Result<> LocalCluster::wait_in_sync(std::int32_t id, std::int64_t timeout_ms) co
   const ClusterNode& node = state_.nodes.at(id);
   if (!node.is_broker) return {};
   return wait_until({id}, {node.listener}, timeout_ms, [&](const ClusterView& view) {
-    if (!view.hidden.empty()) return "known to be in sync: " + view.hidden;
     const auto share = view.brokers.find(id);
     const bool in_sync = share == view.brokers.end() || share->second.out_of_sync.empty();
     return in_sync

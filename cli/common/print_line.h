@@ -8,7 +8,7 @@
 #include <cstdio>
 #include <utility>
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 
 namespace faultline::cli {
 

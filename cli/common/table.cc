@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "base/printable.h"
+#include "base/names/printable.h"
 
 namespace faultline::cli {
 

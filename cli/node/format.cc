@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <random>
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 #include "base/text.h"
 #include "broker/config/broker_config.h"
 #include "broker/node/first_users.h"

@@ -9,7 +9,7 @@
 #include <iostream>
 #include <nlohmann/json.hpp>
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 #include "broker/node/data_directory.h"
 #include "broker/node/format.h"
 #include "quorum/node/recovery.h"

@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 #include "base/text.h"
 #include "broker/config/broker_config.h"
 #include "broker/config/data_directories.h"

@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 #include "base/text.h"
 #include "broker/log/recovery/log_files.h"
 #include "broker/protocol/record.h"

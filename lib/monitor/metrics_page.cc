@@ -3,7 +3,7 @@
 #include <array>
 #include <charconv>
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 
 namespace faultline::monitor {
 

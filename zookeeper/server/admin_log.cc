@@ -1,6 +1,6 @@
 #include "zookeeper/server/admin_log.h"
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 
 namespace faultline::zookeeper {
 namespace {

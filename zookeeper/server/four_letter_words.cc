@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 #include "base/text.h"
 #include "zookeeper/catalog/bugs.h"
 #include "zookeeper/server/metric_list.h"

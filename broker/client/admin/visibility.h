@@ -1,4 +1,4 @@
-// Listings that know whether they are complete. A command that judges or changes the whole cluster
+// Listings that know whether they are complete. A command that checks or changes the whole cluster
 // uses these, and not Admin::list_topics(). visibility_rule.h has the rule.
 //
 // Calls suspend, retry and fail like the calls of Admin.

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 
 namespace faultline::access {
 namespace {

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <cstdio>
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 
 namespace faultline {
 namespace {

@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-#include "base/printable.h"
+#include "base/names/printable.h"
 #include "broker/config/group_config.h"
 #include "broker/config/topic_config.h"
 #include "broker/security/acl/binding.h"

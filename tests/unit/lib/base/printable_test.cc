@@ -1,5 +1,5 @@
 // Tests that a name stays text, and that two names stay different, in every form of output.
-#include "base/printable.h"
+#include "base/names/printable.h"
 
 #include <array>
 #include <map>

@@ -1,4 +1,4 @@
-#include "base/printable.h"
+#include "base/names/printable.h"
 
 #include <fmt/core.h>
 
