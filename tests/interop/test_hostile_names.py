@@ -150,7 +150,9 @@ def test_similar_names_stay_different(tmp_path, log_format):
     with broker_with(tmp_path, f"metrics.listener={metrics}", log_format=log_format) as broker:
         broker.run("topic", "create", "jobs")
         for name in SIMILAR:
-            broker.run("group", "reset-offsets", name, "--topic", "jobs", "--to-latest", "--execute")
+            broker.run(
+                "group", "reset-offsets", name, "--topic", "jobs", "--to-latest", "--execute"
+            )
 
         rows = broker.run("group", "list").splitlines()[1:]
         assert len({row.split()[0] for row in rows}) == len(SIMILAR)
