@@ -10,6 +10,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "harness/campaign/private_files.h"
 #include "harness/real/server_process.h"
 #include "harness/run/restart_plan.h"
 #include "harness/scenario/text_values.h"
@@ -313,11 +314,9 @@ class RealServers final : public Servers {
 
   Result<> write_file(const std::string& name, const std::string& text) const {
     const std::filesystem::path path = std::filesystem::path(folder_) / name;
-    std::error_code ignored;
-    std::filesystem::create_directories(path.parent_path(), ignored);
-    std::ofstream file(path);
-    if (!(file << text).flush()) return Error(Errc::io_error, "cannot write " + path.string());
-    return {};
+    TRY(create_private_folder(folder_));
+    TRY(create_private_folder(path.parent_path()));
+    return write_private_file(path, text);
   }
 
   // The command is a ServerProcess too, so that it ends with this process.

@@ -22,8 +22,9 @@ namespace {
 
 // Other users of the machine get no access, because the files hold records, SCRAM keys and keystore
 // passwords.
-constexpr mode_t file_permissions = 0640;
-constexpr mode_t directory_permissions = 0750;
+constexpr mode_t file_permissions = 0600;
+constexpr mode_t directory_permissions = 0700;
+constexpr mode_t permissions_of_others = S_IRWXG | S_IRWXO;
 
 int flags_of(OpenMode mode) {
   switch (mode) {
@@ -188,6 +189,8 @@ Result<std::unique_ptr<File>> RealDisk::open(std::string_view path, OpenMode mod
     if (fstat(number, &status) != 0) return file_error(errno, "stat", name);
     if (!S_ISREG(status.st_mode))
       return Error(Errc::invalid_argument, "'" + name + "' is not a file");
+    // A file may come from a backup, or from a version that let its group read it.
+    if ((status.st_mode & permissions_of_others) != 0) ::fchmod(number, status.st_mode & S_IRWXU);
     return std::make_unique<RealFile>(std::move(descriptor), lanes, directory + "/" + name,
                                       status.st_ino);
   };
@@ -214,9 +217,14 @@ Result<> RealDisk::remove(std::string_view path, Time deadline) {
 
 Result<> RealDisk::create_directory(std::string_view path, Time deadline) {
   const auto work = [root = root_, name = TRY(checked(path))]() -> Result<> {
-    if (mkdirat(root, name.c_str(), directory_permissions) != 0)
-      return file_error(errno, "create directory", name);
-    return {};
+    if (mkdirat(root, name.c_str(), directory_permissions) == 0) return {};
+
+    const int error = errno;
+    struct stat status{};
+    const bool exists = error == EEXIST && fstatat(root, name.c_str(), &status, 0) == 0;
+    if (exists && (status.st_mode & permissions_of_others) != 0)
+      ::fchmodat(root, name.c_str(), status.st_mode & S_IRWXU, 0);
+    return file_error(error, "create directory", name);
   };
   return perform(lanes_.changes, deadline, work);
 }
