@@ -178,7 +178,7 @@ std::vector<ProjectText> texts_of(const Program& program, const CodeLeads& leads
   std::string given = fmt::format("{}\n{}", fmt::join(program.command, "\n"),
                                   fmt::join(program.pass_environment, "\n"));
   for (const auto& [name, value] : program.environment) given += "\n" + name + "=" + value.text;
-  for (const auto& [name, value] : program.passed_values) given += "\n" + value;
+  for (const auto& [name, value] : program.passed_values) given += "\n" + value.reveal();
   std::vector<ProjectText> texts{{"", given + inherited_variables(), false}};
 
   const std::vector<FileOfProject> files = sources.read_all(leads.opened_files);

@@ -10,6 +10,7 @@
 #include "app/plan/fault_plan.h"
 #include "app/plan/retarget.h"
 #include "app/prepare.h"
+#include "harness/campaign/credentials.h"
 #include "harness/campaign/masked_output.h"
 #include "harness/programs/passed_environment.h"
 #include "harness/scenario/scenario_file.h"
@@ -123,11 +124,21 @@ std::vector<std::string> ApplicationSystem::settings_in_words(const Scenario& sa
   return words;
 }
 
+std::vector<Secret> secrets_of(std::span<const Program> programs) {
+  std::vector<Secret> secrets = credentials_in_environment();
+  for (const auto& [name, value] : passed_variables(programs)) {
+    std::ranges::move(secrets_in_variable(name, value), std::back_inserter(secrets));
+    if (name == login_variable)
+      secrets.emplace_back(value.reveal().substr(value.reveal().find(':') + 1));
+  }
+  return secrets;
+}
+
 void mask_secrets_of(const Scenario& scenario) {
-  std::vector<std::string> secrets = secrets_of(programs_of(scenario));
-  for (const Fix& fix : general_fixes()) std::erase(secrets, fix.id);
+  std::vector<Secret> secrets = secrets_of(programs_of(scenario));
+  for (const Fix& fix : general_fixes()) std::erase(secrets, Secret(std::string(fix.id)));
   for (const ServerKind* kind : server_kinds()) {
-    for (const Fix& fix : kind->fixes) std::erase(secrets, fix.id);
+    for (const Fix& fix : kind->fixes) std::erase(secrets, Secret(std::string(fix.id)));
   }
   if (secrets.empty()) return;
 

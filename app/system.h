@@ -96,6 +96,10 @@ class ApplicationSystem : public System,
 
 const ApplicationSystem& application_system();
 
+/// Returns the secrets in the programs' passed variables, and the credentials in the variables that
+/// they inherit from this process.
+std::vector<Secret> secrets_of(std::span<const Program> programs);
+
 /// Masks the secrets of all programs in the output of this process (campaign/masked_output.h). A
 /// value is no secret if the test also has it as a name, such as a user, a topic or a guarantee.
 void mask_secrets_of(const Scenario& scenario);

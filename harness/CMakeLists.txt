@@ -11,4 +11,5 @@ faultline_embed_files(allowed_findings ${CMAKE_CURRENT_SOURCE_DIR}/scenario/ ""
 # What starts processes, reads the machine's clock or writes files.
 faultline_component(campaign SUBFOLDERS campaign shrink why report hunt COLD
   DEPS harness formats
-  LIBS fmt::fmt nlohmann_json::nlohmann_json)
+  LIBS fmt::fmt nlohmann_json::nlohmann_json
+  PRIVATE_LIBS re2::re2)

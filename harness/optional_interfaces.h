@@ -49,6 +49,8 @@ struct ExternalProgram {
   /// False if the scenario switches off the isolation that such a program otherwise has from this
   /// machine's network and files.
   bool is_isolated = true;
+  /// The names of the variables that it takes from the shell. No report stores their values.
+  std::vector<std::string> inherited_variables{};
 
   bool operator==(const ExternalProgram&) const = default;
 };

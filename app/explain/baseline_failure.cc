@@ -40,8 +40,8 @@ std::string error_before_last_lines(const ProcessTrace& seen, const ProgramStart
 /// Returns what the servers and the program have said, and then the advice on a line of its own.
 std::string evidence_and_advice(const WireTrace& seen, const std::string& words,
                                 const std::string& advice) {
-  const std::string refusal =
-      seen.last_server_error.empty() ? "" : "\n" + seen.last_server_error + ".";
+  const std::string error = with_request(seen.last_server_error, seen.last_failed_request);
+  const std::string refusal = error.empty() ? "" : "\n" + error + ".";
   return words + refusal + (advice.empty() ? "" : "\n" + advice.substr(1));
 }
 
@@ -74,11 +74,12 @@ std::string obstacles_in(TraceView<const InputTrace, const WireTrace> seen) {
   std::string text;
   if (!seen.inputs().requests.refused.empty())
     text += " Use --input-template to change the body of the requests.";
+  const std::string error =
+      with_request(seen.wire().last_server_error, seen.wire().last_failed_request);
   std::set<std::string_view> advice;
   for (const ServerKind* kind : server_kinds()) {
     for (const Need& need : kind->needs) {
-      if (RE2::PartialMatch(seen.wire().last_server_error, need.error) &&
-          advice.insert(need.advice).second)
+      if (RE2::PartialMatch(error, need.error) && advice.insert(need.advice).second)
         text += fmt::format(" {}", need.advice);
     }
   }

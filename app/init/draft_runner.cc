@@ -15,7 +15,6 @@
 #include "app/system.h"
 #include "harness/campaign/secret_mask.h"
 #include "harness/campaign/worker_pool.h"
-#include "harness/programs/passed_environment.h"
 #include "harness/programs/url.h"
 
 namespace faultline::harness {
@@ -29,14 +28,16 @@ constexpr int baselines_max = 4;
 
 /// The path of a webhook is a credential. So it ends before its first part that comes from a secret
 /// variable, that has one in it, or that is too long for a word.
-std::string without_secret_path(const std::string& call, const std::vector<std::string>& secrets) {
+std::string without_secret_path(const std::string& call, const std::vector<Secret>& secrets) {
   for (std::size_t slash = call.find(" /") + 1; slash != 0 && slash < call.size();) {
     const std::size_t end = std::min(call.find('/', slash + 1), call.size());
     const std::string part = call.substr(slash, end - slash);
-    const auto overlaps = [&](const std::string& secret) {
+    const auto overlaps = [&](const Secret& hidden) {
+      const std::string& secret = hidden.reveal();
       const bool is_in_part =
           part.find(secret) != part.npos || percent_decoded(part).find(secret) != part.npos;
-      return secret.find(part) != secret.npos || (is_in_part && secret.size() >= secret_length_min);
+      return secret.find(part) != secret.npos ||
+             (is_in_part && secret.size() >= long_secret_length);
     };
     if (std::ranges::any_of(secrets, overlaps) || RE2::PartialMatch(part, "[A-Za-z0-9]{20}"))
       return call.substr(0, slash + 1);
@@ -195,7 +196,7 @@ Result<Observation> DraftRunner::watch(const Draft& draft, std::int64_t records,
     return encode(TRY(watch_run(*scenario, *servers_, hooks_.time_limit)));
   };
   Observation seen = decode_observation(TRY(in_worker(work, hooks_.time_limit * 3 / 2)));
-  const std::vector<std::string> secrets = secrets_of(programs_of(*scenario));
+  const std::vector<Secret> secrets = secrets_of(programs_of(*scenario));
   for (std::set<std::string>* calls :
        {&seen.outputs, &seen.other_outputs, &seen.default_responses}) {
     for (const std::string& call : std::exchange(*calls, {}))

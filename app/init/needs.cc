@@ -11,6 +11,7 @@
 #include "app/project/compose_network.h"
 #include "app/project/draft_clusters.h"
 #include "app/project/repository.h"
+#include "app/trace/wire_trace.h"
 #include "harness/campaign/masked_output.h"
 #include "harness/programs/presets.h"
 
@@ -71,7 +72,7 @@ bool NeedSupplier::supply(const Observation& seen, bool has_input) {
       return true;
     if (!seen.inputs.empty()) note_unfed_cluster(server, draft_);
   }
-  bool has_changed = supply_in_server(seen.server_error);
+  bool has_changed = supply_in_server(with_request(seen.server_error, seen.failed_request));
   for (const std::string& step : seen.missing_steps) has_changed = supply_step(step) || has_changed;
   if (seen.skips_partitions && draft_.texts.try_emplace("partitions", DraftLine{"1"}).second) {
     draft_.notes.emplace_back(

@@ -177,7 +177,10 @@ Observation observe(std::span<const TracedApp> applications) {
     seen.opened_files.merge(own_files_opened_in(trace));
     seen.missing_addresses.insert(trace.missing_addresses.begin(), trace.missing_addresses.end());
     seen.default_responses.merge(std::set(trace.interference.default_responses));
-    if (seen.server_error.empty()) seen.server_error = trace.last_server_error;
+    if (seen.server_error.empty()) {
+      seen.server_error = trace.last_server_error;
+      seen.failed_request = trace.last_failed_request;
+    }
     if (trace.client.first_delivery && !trace.client.unread_queues.empty() &&
         trace.starts.size() == 1)
       seen.skips_partitions = true;
@@ -220,11 +223,16 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Observation, read_back, last_read_back, used_
                                    is_out_of_time, crash, last_words)
 
 std::string encode(const Observation& seen) {
-  return nlohmann::json(seen).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  nlohmann::json json(seen);
+  json["failed_request"] = seen.failed_request.reveal();
+  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
 Observation decode_observation(const std::string& text) {
-  return nlohmann::json::parse(text).get<Observation>();
+  const nlohmann::json json = nlohmann::json::parse(text);
+  Observation seen = json.get<Observation>();
+  seen.failed_request = Secret(json.at("failed_request").get<std::string>());
+  return seen;
 }
 
 }  // namespace faultline::harness

@@ -10,6 +10,7 @@
 
 #include "app/check/difference.h"
 #include "app/trace/server_log.h"
+#include "base/secret.h"
 
 namespace faultline::harness {
 
@@ -48,6 +49,7 @@ struct Observation : ChannelUse {
   std::set<std::string> read_servers;       // They have got a lookup.
   std::set<std::string> default_responses;  // See Interference.
   std::string server_error;
+  Secret failed_request;                 // See WireTrace::last_failed_request.
   std::set<std::string> used_databases;  // They have got SQL, or a command for documents.
   /// One refusal of a record, and an outage of each server that the work on a record needs.
   std::vector<ServerFault> possible_faults;

@@ -9,6 +9,7 @@
 #include "app/init/complaints.h"
 #include "app/init/id_variants.h"
 #include "app/init/outputs.h"
+#include "app/trace/wire_trace.h"
 #include "harness/campaign/project_files.h"
 
 namespace faultline::harness {
@@ -28,7 +29,7 @@ bool calls_json_parser(const ProjectText& file) {
 std::vector<std::string> lines_about_input(const Observation& seen, const Observation& idle) {
   std::vector<std::string> lines = seen.reactions;
   lines.insert(lines.end(), seen.last_words.begin(), seen.last_words.end());
-  lines.push_back(seen.server_error);
+  lines.push_back(with_request(seen.server_error, seen.failed_request));
   for (const ObservedResponse& response : seen.responses) {
     if (!response.is_success()) lines.push_back(response.body);
   }

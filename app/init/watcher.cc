@@ -50,9 +50,7 @@ std::vector<ProjectText> texts_of(const std::vector<std::filesystem::path>& file
 std::vector<std::string> words_in(const Observation& seen) {
   std::vector<std::string> words = seen.last_words;
   if (!seen.crash.empty()) words.push_back(seen.crash + ".");
-  // The rest is a request, whose path may be a secret.
-  if (!seen.server_error.empty())
-    words.push_back(seen.server_error.substr(0, seen.server_error.find(" for ")));
+  if (!seen.server_error.empty()) words.push_back(seen.server_error);
   const auto refused = std::ranges::find_if(seen.responses, &ObservedResponse::is_refusal);
   if (refused != seen.responses.end())
     words.push_back(fmt::format("{} got the status {}: {}", refused->request, refused->status,

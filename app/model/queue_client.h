@@ -55,9 +55,10 @@ std::string encode(const QueueRequest& request);
 /// Removes the first reply from `bytes`. Returns nothing if it is incomplete.
 std::optional<QueueReply> take_queue_reply(std::string& bytes);
 
-/// Carries out `faultline COMMAND URL [STATEMENT]`, if that is the client of a server. Without a
-/// statement, the queue client serves requests. Returns: the exit status.
-std::optional<int> run_client_command(std::string_view command, const std::string& url,
+/// Carries out `faultline COMMAND SERVER [STATEMENT]`, if that is the client of a server. SERVER is
+/// a URL, or the name of a variable with one. Without a statement, the queue client serves
+/// requests. Returns: the exit status.
+std::optional<int> run_client_command(std::string_view command, const std::string& server,
                                       const std::string& statement);
 
 }  // namespace faultline::harness

@@ -114,6 +114,12 @@ JsonValue schema_of_key(const KeyOfFile& key) {
   return schema;
 }
 
+std::map<std::string, Secret> as_secrets(const Variables& variables) {
+  std::map<std::string, Secret> secrets;
+  for (const auto& [name, value] : variables) secrets.emplace(name, Secret(value));
+  return secrets;
+}
+
 }  // namespace
 
 std::string project_key_of(const std::string& option) {
@@ -199,7 +205,7 @@ Result<std::vector<ServiceTable>> ProjectFile::services_in(Node tables, const Va
   for (const Node::Entry& table : tables.entries) {
     ServiceTable& service = services.emplace_back(table.key, table.value, place_of(table));
     for (const Node::Entry& entry : table.value.entries) {
-      if (entry.key == "env_file") service.secrets = TRY(read_env_files(&entry, known));
+      if (entry.key == "env_file") service.secrets = as_secrets(TRY(read_env_files(&entry, known)));
     }
     Node* variables = service.keys.find("environment");
     if (variables == nullptr) continue;
@@ -207,7 +213,11 @@ Result<std::vector<ServiceTable>> ProjectFile::services_in(Node tables, const Va
       service.secrets.erase(variable.key);
       std::string& text = variable.value.text;
       const std::string value = TRY(filled(variable, text));
-      (has_variable(text) ? service.secrets[variable.key] : text) = value;
+      if (has_variable(text)) {
+        service.secrets[variable.key] = Secret(value);
+      } else {
+        text = value;
+      }
     }
   }
   return services;
@@ -272,14 +282,19 @@ Result<ProjectTest> ProjectFile::test(const std::string& name, const Variables& 
   };
 
   ProjectTest test{.directory = path_.parent_path(),
-                   .secrets = TRY(read_env_files(entries["env_file"], known)),
+                   .secrets = as_secrets(TRY(read_env_files(entries["env_file"], known))),
                    .accepted = accepted_in(name)};
   if (const Node::Entry* command = entries["command"]) test.command = values_in(command->value);
   if (const Node::Entry* directory = entries["directory"]) test.directory /= directory->value.text;
   for (const auto& [variable, entry] : variables) {
     const std::string text = plain_text(entry->value);
     test.secrets.erase(variable);
-    (has_variable(text) ? test.secrets : test.environment)[variable] = TRY(filled(*entry, text));
+    const std::string value = TRY(filled(*entry, text));
+    if (has_variable(text)) {
+      test.secrets[variable] = Secret(value);
+    } else {
+      test.environment[variable] = value;
+    }
   }
 
   for (const std::string key : {"client", "check"}) {

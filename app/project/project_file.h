@@ -39,9 +39,9 @@ struct ProjectTest {
   std::vector<std::string> command{};
   std::filesystem::path directory{};
   std::vector<ProjectSetting> settings{};
-  Variables environment{};               // The values that the file itself has.
-  Variables secrets{};                   // The values from elsewhere, which no report may store.
-  std::vector<ServiceTable> services{};  // In the order of the file.
+  Variables environment{};                  // The values that the file itself has.
+  std::map<std::string, Secret> secrets{};  // The values from elsewhere, which no report may store.
+  std::vector<ServiceTable> services{};     // In the order of the file.
   SystemKeys system{};
   std::map<std::string, std::string> places{};  // Of "--client" and "--check".
   std::vector<AcceptedFailure> accepted{};

@@ -13,8 +13,8 @@ namespace faultline::harness {
 struct ServiceTable {
   std::string name;
   Node keys;
-  std::string place;    // "faultline.toml:9:1: service.orders"
-  Variables secrets{};  // The values of `env_file`, and those with ${NAME}.
+  std::string place;                        // "faultline.toml:9:1: service.orders"
+  std::map<std::string, Secret> secrets{};  // The values of `env_file`, and those with ${NAME}.
 
   /// Returns `shared` with these keys. Requires: they have no problems.
   Program over(Program shared) const;

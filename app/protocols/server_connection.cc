@@ -477,14 +477,15 @@ class ServerConnection final : public InterceptedStream {
     call.item_error = shown(response);
     seen_.wire().last_server_error =
         server_.node.name() + " refused an item with " + call.item_error;
+    seen_.wire().last_failed_request = {};
     interceptor().note_failure(*call.kind, true);
   }
 
-  // An HTTP status means little without its request.
   void note_error(const WireResponse& response, const ServerCall* call) {
     seen_.wire().last_server_error = server_.node.name() + " said: " + shown(response);
-    if (call != nullptr && is_http(*call->kind))
-      seen_.wire().last_server_error += " for " + one_line(call->text, text_bytes_max);
+    const bool is_http_call = call != nullptr && is_http(*call->kind);
+    seen_.wire().last_failed_request =
+        Secret(is_http_call ? one_line(call->text, text_bytes_max) : "");
   }
 
   static std::string shown(const WireResponse& response) {

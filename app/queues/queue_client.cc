@@ -8,6 +8,7 @@
 
 #include <array>
 #include <csignal>
+#include <cstdlib>
 #include <nlohmann/json.hpp>
 
 #include "app/model/server_kind.h"
@@ -126,8 +127,11 @@ std::optional<QueueReply> take_queue_reply(std::string& bytes) {
   return take_message<QueueReply>(bytes);
 }
 
-std::optional<int> run_client_command(std::string_view command, const std::string& url,
+std::optional<int> run_client_command(std::string_view command, const std::string& server,
                                       const std::string& statement) {
+  // The presets name a variable, because `ps` would show the password of a URL.
+  const char* const named = std::getenv(server.c_str());
+  const std::string url = named != nullptr ? named : server;
   for (const ServerKind* kind : server_kinds()) {
     if (kind->run_client != nullptr && command == std::string(kind->name) + "-client")
       return kind->run_client(url, statement);

@@ -10,10 +10,16 @@
 #include "app/trace/request_rows.h"
 #include "app/trace/retries.h"
 #include "app/trace/traffic.h"
+#include "base/secret.h"
 
 namespace faultline::harness {
 
 class ServerLog;
+
+/// An HTTP status means little without its request. Only masked output may have the result.
+inline std::string with_request(const std::string& server_error, const Secret& request) {
+  return request.empty() ? server_error : server_error + " for " + request.reveal();
+}
 
 /// A request with which the program commits input.
 struct InputCommit {
@@ -171,6 +177,7 @@ struct WireTrace {
   std::vector<std::shared_ptr<ServerLog>> logs;  // One for each broker.
   std::vector<InputCommit> commits;
   std::string last_server_error;
+  Secret last_failed_request;  // The HTTP request of that error. Its path may be a credential.
   /// The key is the server, the error, and the probe before the request, or empty for any request.
   std::map<std::tuple<std::string, std::string_view, std::string_view>, PossibleError>
       possible_errors;

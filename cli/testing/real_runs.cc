@@ -34,14 +34,15 @@ Result<> make_real(harness::Failure& failure, const std::string& file,
 }
 
 std::string run_real_seed(const harness::Failure& failure, harness::RunOptions watching,
-                          const std::string& folder,
+                          const std::string& out, const std::string& name,
                           const std::function<void(const harness::RunResult&)>& on_result) {
-  if (failure.scenario.real->runs_nodes) watching.deploy = harness::deploy_own_servers;
-  const harness::RealRun run = harness::run_on_real_servers(failure, watching, folder);
+  if (failure.scenario.real && failure.scenario.real->runs_nodes)
+    watching.deploy = harness::deploy_own_servers;
+  const harness::RealRun run = harness::run_on_real_servers(failure, watching, out, name);
   on_result(run.result);
   return reports::json_text(nlohmann::ordered_json::array(
       {harness::to_json(harness::report_of(run.result)), reports::summary_json(run.summary),
-       run.written ? "" : run.written.error().detail}));
+       run.folder ? *run.folder : "", run.folder ? "" : run.folder.error().detail}));
 }
 
 ExitCode serve_node(const ServeOptions& options) {
@@ -62,7 +63,7 @@ ExitCode serve_node(const ServeOptions& options) {
 RealSeed real_seed_from(const std::string& text) {
   const auto parts = nlohmann::ordered_json::parse(text).get<std::vector<std::string>>();
   return {harness::seed_report_from_json(parts[0]),
-          reports::read_summary(parts[1]).value().explanation, parts[2]};
+          reports::read_summary(parts[1]).value().explanation, parts[2], parts[3]};
 }
 
 }  // namespace faultline::cli

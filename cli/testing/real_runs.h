@@ -21,13 +21,13 @@ Result<> make_real(harness::Failure& failure, const std::string& file,
 struct RealSeed {
   harness::SeedReport report;
   reports::Explanation explanation;
-  std::string write_error;  // Empty if the artifact was written, or none was asked for.
+  std::string folder;       // Of the artifact, if there is one.
+  std::string write_error;  // Empty if the artifact was written, or none was needed.
 };
 
-/// Runs the seed in this process, and writes its artifact unless `folder` is empty. Returns: the
-/// text for real_seed_from().
+/// Calls run_on_real_servers() in this process. Returns: the text for real_seed_from().
 std::string run_real_seed(const harness::Failure& failure, harness::RunOptions watching,
-                          const std::string& folder,
+                          const std::string& out, const std::string& name,
                           const std::function<void(const harness::RunResult&)>& on_result);
 RealSeed real_seed_from(const std::string& text);
 

@@ -34,6 +34,7 @@
 #include "harness/report/file_hashes.h"
 #include "harness/report/index.h"
 #include "harness/report/live.h"
+#include "harness/report/real_run.h"
 #include "harness/run/run.h"
 #include "reports/explanation_text.h"
 #include "reports/json_text.h"
@@ -104,10 +105,13 @@ std::string command_for_terminal(const RunOptions& options, const RunInput& inpu
          consent_suffix(input.file, input.failure.scenario);
 }
 
+std::string artifact_name(const harness::Scenario& scenario, std::uint64_t seed) {
+  return scenario.name + (scenario.real ? "-real" : "") + "-seed-" + std::to_string(seed);
+}
+
 std::string artifact_folder(const RunOptions& options, const harness::Scenario& scenario,
                             std::uint64_t seed) {
-  return options.out + "/" + scenario.name + (options.real ? "-real" : "") + "-seed-" +
-         std::to_string(seed);
+  return options.out + "/" + artifact_name(scenario, seed);
 }
 
 void save_run_history(const RunOptions& options, const harness::RunResult& result) {
@@ -119,7 +123,7 @@ void save_run_history(const RunOptions& options, const harness::RunResult& resul
 }
 
 bool is_recorded_at_once(const RunOptions& options, const RunInput& input) {
-  return input.seeds.size() == 1 && !options.real && !options.twice &&
+  return input.seeds.size() == 1 && can_replay(input.failure.scenario) && !options.twice &&
          (options.no_shrink || !options.out.empty()) &&
          topology_of(input.failure.scenario).has_server_programs;
 }
@@ -128,12 +132,12 @@ bool is_recorded_at_once(const RunOptions& options, const RunInput& input) {
 std::string run_seed(const RunOptions& options, const RunInput& input, std::uint64_t seed) {
   const harness::Scenario& scenario = input.failure.scenario;
   const auto save = [&](const harness::RunResult& result) { save_run_history(options, result); };
-  if (options.real) {
+  if (!can_replay(scenario)) {
     harness::Failure failure = input.failure;
     failure.seed = seed;
     failure.command = command_for(options, input.file, seed);
-    return run_real_seed(failure, watching(options),
-                         options.out.empty() ? "" : artifact_folder(options, scenario, seed), save);
+    return run_real_seed(failure, watching(options), options.out, artifact_name(scenario, seed),
+                         save);
   }
   if (is_recorded_at_once(options, input))
     return run_recorded_seed(scenario, seed, watching(options), save);
@@ -308,7 +312,7 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
       totals.record = std::move(recorded.record);
       return campaign.add(std::move(recorded.report));
     }
-    if (!options.real) return campaign.add(harness::seed_report_from_json(response));
+    if (can_replay(scenario)) return campaign.add(harness::seed_report_from_json(response));
     campaign.add((totals.real_seeds[seed] = real_seed_from(response)).report);
   };
 
@@ -406,17 +410,15 @@ void add_real_run(const RunOptions& options, const RunInput& input, const RunTot
     json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
   if (real == totals.real_seeds.end()) return;
 
-  const std::string page = artifact_folder(options, failure.scenario, seed) + "/report.html";
+  const std::string page = real->second.folder + "/report.html";
   if (!real->second.write_error.empty()) {
     output.notes.push_back({"no report", real->second.write_error});
-  } else if (!options.out.empty()) {
+  } else if (!real->second.folder.empty()) {
     output.notes.push_back({"report", page});
     (shown != nullptr ? json["failure"] : json)["report"] = page;
-    if (!failure.rule.empty())
+    if (options.real && !failure.rule.empty())
       output.notes.push_back(
           {"find a seed", shell_quote(options.program.name) + " shrink " + shell_quote(page)});
-  } else if (shown != nullptr) {
-    output.notes.push_back({"no report", "--out DIR keeps the report, history and logs of a run"});
   }
 }
 
@@ -449,7 +451,7 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
   if (const std::string fix = campaign.fix(); !fix.empty())
     output.cause =
         reports::fix_text(fix_for_changed_program(input.failure, campaign).value_or(fix));
-  if (options.real) {
+  if (!can_replay(input.failure.scenario)) {
     add_real_run(options, input, totals, output, json);
     return output;
   }
@@ -613,7 +615,8 @@ ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inp
     nlohmann::ordered_json& json =
         all.emplace_back(options.json ? campaign.json(totals->seconds) : nlohmann::ordered_json());
     json["file"] = input.file;
-    if (options.verbose || options.shrink || !options.out.empty()) {
+    if (options.verbose || options.shrink || !options.out.empty() ||
+        !can_replay(input.failure.scenario)) {
       const RunOutput output = output_of(options, input, *totals, json);
       if (options.verbose) output.print(to, true);
       print_at_once(options, options.verbose ? "\n" : reports::rows_text(output.notes));

@@ -12,6 +12,7 @@
 #include "cli/common/table.h"
 #include "cli/testing/consent.h"
 #include "harness/campaign/files.h"
+#include "harness/campaign/inherited_variables.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/scenario/toml_parser.h"
 
@@ -140,6 +141,7 @@ Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::
                 : std::filesystem::current_path(ignored);
     harness::resolve_paths(read.scenario, folder.lexically_normal().string());
     read.scenario.system->hosting().record_environment(read.scenario, is_part_of_report(file));
+    harness::mask_inherited_values(read.scenario, file);
     // Faultline itself has written the scenario of a report.
     for (const harness::Problem& note :
          is_part_of_report(file) ? std::vector<harness::Problem>() : read.notes)

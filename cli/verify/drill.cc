@@ -8,7 +8,6 @@
 #include "checkers/log/log_model.h"
 #include "checkers/log/measure_service.h"
 #include "cli/common/progress.h"
-#include "harness/campaign/output_files.h"
 #include "runtime/tasks.h"
 
 namespace faultline::cli {
@@ -17,8 +16,9 @@ namespace {
 class DrillRunner {
  public:
   DrillRunner(const VerifyOptions& options, const harness::verify::Plan& plan,
-              ClientSession& session, Env& env)
+              const harness::EvidenceFolder& folder, ClientSession& session, Env& env)
       : options_(options),
+        folder_(folder),
         session_(session),
         env_(env),
         verification_(env, plan),
@@ -99,14 +99,6 @@ class DrillRunner {
         options_.prefix);
   }
 
-  // Removes the files of an earlier drill, so that its verdict cannot be mistaken for this one's.
-  // The files are kept if the new drill fails to start.
-  void remove_earlier_results() const {
-    for (const std::string& file :
-         {options_.report_file(), options_.history_file(), options_.fault_log()})
-      harness::remove_output(file);
-  }
-
   bool start() {
     const client::ClientResult<std::size_t> brokers = verification_.connect();
     if (!brokers) return give_up("cannot reach the cluster: " + session_.explain(brokers.error()));
@@ -122,7 +114,7 @@ class DrillRunner {
     if (const Result<> started = verification_.start(); !started)
       return give_up("the load cannot start: " + started.error().detail +
                      advice_on(started.error().detail));
-    remove_earlier_results();
+    folder_.begin();                   // A drill that cannot start leaves the earlier one's files.
     progress_.emplace(counted_sends);  // The rate is measured from this point.
     say("all clients are running; Ctrl-C ends the load");
 
@@ -201,6 +193,7 @@ class DrillRunner {
 
   // These members never change.
   const VerifyOptions& options_;
+  const harness::EvidenceFolder& folder_;
   ClientSession& session_;
   Env& env_;
   // These members change, and exist only in memory.
@@ -216,8 +209,8 @@ class DrillRunner {
 }  // namespace
 
 Drill run_drill(const VerifyOptions& options, const harness::verify::Plan& plan,
-                ClientSession& session, Env& env) {
-  return DrillRunner(options, plan, session, env).run();
+                const harness::EvidenceFolder& folder, ClientSession& session, Env& env) {
+  return DrillRunner(options, plan, folder, session, env).run();
 }
 
 }  // namespace faultline::cli

@@ -47,6 +47,6 @@ struct Drill {
 
 /// Suspends. Prints progress to stderr, and also the reason if the load could not start.
 Drill run_drill(const VerifyOptions& options, const harness::verify::Plan& plan,
-                ClientSession& session, Env& env);
+                const harness::EvidenceFolder& folder, ClientSession& session, Env& env);
 
 }  // namespace faultline::cli

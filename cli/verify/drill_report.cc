@@ -9,8 +9,10 @@
 #include "checkers/clients/history_file.h"
 #include "cli/histories/check_html.h"
 #include "cli/histories/check_report.h"
+#include "harness/campaign/credentials.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
+#include "harness/campaign/secret_mask.h"
 #include "harness/systems/kafka/verify/outages.h"
 #include "reports/finding.h"
 #include "reports/html/report.h"
@@ -31,7 +33,7 @@ class DrillChecker {
     TRY(check());
     outages_ = harness::verify::write_outages(history(), drill_.load_end, outage_length_min);
     report_ = report_of(options_.history_file(), outcome_, 0);
-    return DrillReport{exit_code(), text(), json(), html(), saved_};
+    return DrillReport{exit_code(), text(), json(), html(), saved_, outcome_.verdict.impact.any()};
   }
 
  private:
@@ -43,6 +45,7 @@ class DrillChecker {
   static constexpr std::size_t links_max = 8;
   static constexpr std::size_t log_lines_shown = 3;
   static constexpr std::size_t log_bytes_shown = 500;
+  static constexpr std::size_t log_bytes_read = 64 << 10;
 
   static std::string in_seconds(Duration time) {
     return fmt::format("{:.1f} s", std::chrono::duration<double>(time).count());
@@ -52,6 +55,14 @@ class DrillChecker {
     return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
   }
   static std::int64_t in_ns(Time time) { return time.time_since_epoch().count(); }
+
+  // The fault command may have a password, and may print one of the shell's.
+  std::string masked(std::string_view text) const {
+    harness::SecretMask mask;
+    for (const Secret& secret : harness::credentials_in_environment()) mask.add_secret(secret);
+    for (const Secret& secret : harness::passwords_in(options_.fault)) mask.add_secret(secret);
+    return mask.masked(text);
+  }
 
   const checkers::LogHistory& history() const { return *outcome_.history; }
 
@@ -195,10 +206,12 @@ class DrillChecker {
                        trimmed.size())});
     }
 
+    // The log is masked before it is shortened, because a cut could split a secret.
     const Result<std::string> log =
-        fault_failed() ? harness::load_text(options_.fault_log(), log_bytes_shown) : std::string();
-    std::vector<std::string_view> lines =
-        log ? list_items(*log, "\n") : std::vector<std::string_view>();
+        fault_failed() ? harness::load_text(options_.fault_log(), log_bytes_read) : std::string();
+    std::string shown = log ? masked(*log) : "";
+    shown.erase(0, shown.size() - std::min(shown.size(), log_bytes_shown));
+    std::vector<std::string_view> lines = list_items(shown, "\n");
     std::erase(lines, "");
     for (const std::string_view line :
          std::span(lines).last(std::min(lines.size(), log_lines_shown)))
@@ -373,7 +386,7 @@ class DrillChecker {
         .headline = headline(),
         .details = outcome_.details,
         .findings = nlohmann::ordered_json::parse(report_.json).at("findings").dump(),
-        .command = options_.command,
+        .command = masked(options_.command),
         .service = reports::facts_of(experience_rows()),
         .covered = reports::facts_of(reports::vacuity_rows(verdict.vacuity, verdict.impact))};
     summary.headline.replace(0, 1, in_capitals(summary.headline.substr(0, 1)));

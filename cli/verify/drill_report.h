@@ -18,6 +18,7 @@ struct DrillReport {
   std::string json;  // The report as one JSON object.
   std::string html;
   Result<> history_saved;
+  bool has_loss = false;  // Also if no guarantee forbids it.
 };
 
 /// Saves the history with its guarantees, and checks it.

@@ -6,6 +6,7 @@
 #include <csignal>
 
 #include "harness/campaign/output_files.h"
+#include "harness/campaign/private_files.h"
 
 namespace faultline::cli {
 
@@ -15,6 +16,7 @@ FaultCommand::FaultCommand(const std::string& command, const std::string& topic,
   // If the parent process ignored SIGCHLD, the command's exit status would be discarded.
   std::signal(SIGCHLD, SIG_DFL);
   const Result<> has_log = harness::start_output_log(log);
+  if (has_log) harness::make_private(log);  // The command writes it, so nothing masks it.
   const Result<Process> started =
       has_log ? start_process(
                     {"/usr/bin/env", "FAULTLINE_TOPIC=" + topic, "/bin/sh", "-c", command}, log)

@@ -5,6 +5,7 @@
 #include <csignal>
 #include <cstdio>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <ostream>
 
 #include "cli/histories/promises.h"
@@ -99,8 +100,20 @@ void print_leftover_resources(const Drill& drill) {
   }
 }
 
+Result<harness::EvidenceFolder> reserve_drill_folder(const std::string& out) {
+  harness::EvidenceFolder folder = TRY(harness::EvidenceFolder::reserve(out, out + "/drill-"));
+  TRY(harness::prepare_folder(folder.path(),
+                              {"report.html", "history.jsonl", harness::fault_log_name}));
+  if (folder.path() != out)
+    std::fprintf(
+        stderr, "faultline verify: %s keeps the files of another drill, so this one writes to %s\n",
+        out.c_str(), folder.path().c_str());
+  return folder;
+}
+
 // The files are written first, because Ctrl-C may have ended the program that reads stdout.
-ExitCode conclude_drill(const VerifyOptions& options, const ClientSession& session, Drill drill) {
+ExitCode conclude_drill(const VerifyOptions& options, const ClientSession& session,
+                        const harness::EvidenceFolder& folder, Drill drill) {
   if (drill.fault) {
     const Time end = drill.fault->end().value_or(drill.load_end);
     drill.history.faults.push_back({"fault_command", cluster_lane, drill.fault->begin(), end});
@@ -110,6 +123,7 @@ ExitCode conclude_drill(const VerifyOptions& options, const ClientSession& sessi
   if (!report) return session.usage(report.error().detail);
   Result<> saved = report->history_saved;
   if (saved) saved = harness::save_output(options.report_file(), report->html);
+  if (saved && report->code == ExitCode::ok && !report->has_loss) saved = folder.mark_as_passed();
 
   std::fputs((options.json ? report->json : report->text).c_str(), stdout);
   if (!saved) static_cast<void>(session.fail(saved.error().detail));
@@ -120,28 +134,29 @@ ExitCode conclude_drill(const VerifyOptions& options, const ClientSession& sessi
 
 }  // namespace
 
-ExitCode verify(const VerifyOptions& options) {
+ExitCode verify(VerifyOptions options) {
   // The topics must be removed even if the progress can no longer be written.
   std::signal(SIGPIPE, SIG_IGN);
   treat_hangup_as_interrupt();
 
   ClientSession session("verify", options.client);
+  std::optional<harness::EvidenceFolder> folder;
   Drill drill;
   const ExitCode code = session.run([&](Env& env) {
     const Result<harness::verify::Plan> plan = verify_plan_of(options, session, env);
     if (!plan) return session.usage(plan.error().detail);
-    const Result<> prepared =
-        harness::prepare_folder(options.out, {"report.html", "history.jsonl", "fault.log"});
-    if (!prepared) return session.usage(prepared.error().detail);
+    Result<harness::EvidenceFolder> reserved = reserve_drill_folder(options.out);
+    if (!reserved) return session.usage(reserved.error().detail);
+    options.out = folder.emplace(*std::move(reserved)).path();
     if (!prepare_ci(options.ci)) return ExitCode::usage;
 
-    drill = run_drill(options, *plan, session, env);
+    drill = run_drill(options, *plan, *folder, session, env);
     return ExitCode::ok;
   });
   if (code != ExitCode::ok) return code;
 
   print_leftover_resources(drill);
-  if (!drill.not_started) return conclude_drill(options, session, std::move(drill));
+  if (!drill.not_started) return conclude_drill(options, session, *folder, std::move(drill));
 
   if (options.json)
     std::puts(reports::json_text(

@@ -9,6 +9,7 @@
 
 #include "cli/client/client_session.h"
 #include "cli/common/ci_output.h"
+#include "harness/report/evidence_folder.h"
 #include "reports/exit_code.h"
 
 namespace faultline::cli {
@@ -40,9 +41,9 @@ struct VerifyOptions {
 
   std::string report_file() const { return out + "/report.html"; }
   std::string history_file() const { return out + "/history.jsonl"; }
-  std::string fault_log() const { return out + "/fault.log"; }
+  std::string fault_log() const { return out + "/" + harness::fault_log_name; }
 };
 
-ExitCode verify(const VerifyOptions& options);
+ExitCode verify(VerifyOptions options);
 
 }  // namespace faultline::cli

@@ -41,8 +41,8 @@ std::FILE* unbuffered_stream(cookie_write_function_t* write) {
 
 }  // namespace
 
-void mask_in_output(std::span<const std::string> secrets) {
-  for (const std::string& secret : secrets) mask_of_process().add_secret(secret);
+void mask_in_output(std::span<const Secret> secrets) {
+  for (const Secret& secret : secrets) mask_of_process().add_secret(secret);
 
   static bool has_replaced_streams = false;
   if (mask_of_process().is_empty() || std::exchange(has_replaced_streams, true)) return;

@@ -13,13 +13,14 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "base/secret.h"
 
 namespace faultline::harness {
 
 /// From now on, all output has `***` in place of these values (secret_mask.h). This replaces
 /// `stdout` and `stderr` by streams without a buffer and without a fileno(), which mask the text of
 /// each call by itself.
-void mask_in_output(std::span<const std::string> secrets);
+void mask_in_output(std::span<const Secret> secrets);
 
 /// What occurs in this text is not masked. Pass what the output must have to be of use, such as the
 /// scenario of a report.

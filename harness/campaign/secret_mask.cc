@@ -1,6 +1,7 @@
 #include "harness/campaign/secret_mask.h"
 
 #include <algorithm>
+#include <cctype>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
@@ -156,6 +157,24 @@ std::string first_bytes_of(std::string_view text) {
   return bytes;
 }
 
+/// Returns whether a short secret of only letters, or only digits, is a part of a longer word here.
+bool is_inside_word(std::string_view text, std::size_t at, std::size_t size,
+                    std::string_view secret) {
+  const auto is_letter = [](unsigned char byte) { return std::isalpha(byte) != 0; };
+  const auto is_digit = [](unsigned char byte) { return std::isdigit(byte) != 0; };
+  const auto is_continued = [&](const auto& is_alike) {
+    if (!std::ranges::all_of(secret, is_alike)) return false;
+    // The last character of an escape such as \n or %3A belongs to no word.
+    const std::string_view before = text.substr(0, at);
+    const bool follows_escape = (at >= 2 && before[at - 2] == '\\') ||
+                                (at >= 3 && before[at - 3] == '%') ||
+                                (at >= 6 && before.substr(at - 6).starts_with("\\u"));
+    return (at > 0 && is_alike(before.back()) && !follows_escape) ||
+           (at + size < text.size() && is_alike(text[at + size]));
+  };
+  return secret.size() < long_secret_length && (is_continued(is_letter) || is_continued(is_digit));
+}
+
 // A log may have hundreds of megabytes, so the work for most bytes is one look into a table.
 void find_beginnings(std::string_view text, std::span<const std::string> secrets,
                      std::vector<SecretPlace>& places) {
@@ -175,7 +194,8 @@ void find_beginnings(std::string_view text, std::span<const std::string> secrets
         if (wanted[0] != first || (has_plain_second && wanted[1] != bytes[at + 1])) continue;
         const SecretMatch match = match_secret(text.substr(at), secret);
         const std::size_t size = std::max(match.whole, match.until_cut);
-        if (size > 0) places.push_back({at, size, match.whole > 0});
+        if (size == 0 || is_inside_word(text, at, size, secret)) continue;
+        places.push_back({at, size, match.whole > 0});
       }
     }
   }
@@ -206,6 +226,39 @@ void find_ends(std::string_view text, std::span<const std::string> secrets,
   }
 }
 
+/// Returns the bytes that the beginning of the text spells as in "41 55 54 48".
+std::string bytes_of_hex_dump(std::string_view text) {
+  std::string bytes;
+  for (std::size_t at = 0; at + 2 <= text.size() && (at == 0 || text[at - 1] == ' '); at += 3) {
+    const auto byte = integer_value<std::uint8_t>(text.substr(at, 2), 16);
+    if (!byte) break;
+    bytes += static_cast<char>(*byte);
+  }
+  return bytes;
+}
+
+/// A report shows the first bytes of a message that way, so a dump may cut a secret at both ends.
+void find_in_hex_dumps(std::string_view text, std::span<const std::string> secrets,
+                       std::vector<SecretPlace>& places) {
+  const std::string cut(ellipses[0]);
+  for (std::size_t blank = text.find(' ', 2); blank != text.npos;
+       blank = text.find(' ', blank + 1)) {
+    const std::size_t at = blank - 2;
+    const std::string bytes = bytes_of_hex_dump(text.substr(at));
+    if (bytes.size() < secret_part_min) continue;
+
+    std::vector<SecretPlace> inside;
+    find_beginnings(cut + bytes + cut, secrets, inside);
+    find_ends(cut + bytes + cut, secrets, inside);
+    for (const SecretPlace& place : inside) {
+      const std::size_t begin = std::max(place.begin, cut.size()) - cut.size();
+      const std::size_t end = std::min(place.begin + place.size - cut.size(), bytes.size());
+      if (begin < end) places.push_back({at + 3 * begin, 3 * (end - begin) - 1, true});
+    }
+    blank += 3 * (bytes.size() - 1);
+  }
+}
+
 /// A sentence shows a program's text with a blank in place of all that is not printable ASCII.
 std::string visible_words_of(std::string_view value) {
   std::string words;
@@ -227,13 +280,16 @@ std::size_t end_of_json_string(std::string_view json, std::size_t open) {
 
 }  // namespace
 
-void SecretMask::add_secret(std::string_view value) {
-  std::set<std::string> forms{std::string(value), visible_words_of(value)};
+void SecretMask::add_secret(const Secret& secret) {
+  const std::string& value = secret.reveal();
+  std::set<std::string> forms{value, visible_words_of(value)};
   for (const std::string_view line : list_items(value, "\r\n")) forms.emplace(line);
 
   for (const std::string& form : forms) {
     const bool is_new = std::ranges::count(secrets_, form) == 0;
-    if (is_new && form.size() >= secret_length_min && !is_public(form)) secrets_.push_back(form);
+    const bool is_whole = form == without_blanks(value) || form == value;
+    const std::size_t length_min = is_whole ? secret_length_min : long_secret_length;
+    if (is_new && form.size() >= length_min && !is_public(form)) secrets_.push_back(form);
   }
 }
 
@@ -253,6 +309,7 @@ std::string SecretMask::masked(std::string_view text) const {
   std::vector<SecretPlace> places;
   find_beginnings(text, secrets_, places);
   find_ends(text, secrets_, places);
+  find_in_hex_dumps(text, secrets_, places);
   std::ranges::sort(places, {}, &SecretPlace::begin);
 
   // Secrets that overlap get one mask.

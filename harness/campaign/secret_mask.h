@@ -3,22 +3,26 @@
 // By then a secret may have been escaped, also more than once, wrapped at a blank, or shortened. So
 // the mask reads the escapes of JSON, C, URLs, XML and SQL, and also finds the part of a secret
 // that stands beside an ellipsis. Code that shortens a program's text must leave "..." there.
-// Other encodings, such as Base64, are not recognized.
+// It reads the hex dumps of reports too. Other encodings, such as Base64, are not recognized.
 #pragma once
 
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/secret.h"
+
 namespace faultline::harness {
 
 /// Shorter values are not masked, because they also occur by chance.
-inline constexpr std::size_t secret_length_min = 8;
+inline constexpr std::size_t secret_length_min = 4;
+/// A shorter word or number is not masked inside a longer one.
+inline constexpr std::size_t long_secret_length = 8;
 
 class SecretMask {
  public:
-  /// Each line of a multi-line value is a secret by itself too.
-  void add_secret(std::string_view value);
+  /// Each long line of a multi-line value is a secret by itself too.
+  void add_secret(const Secret& secret);
   /// What occurs in this text is never masked, whether it is added before or afterwards.
   void add_public(std::string_view text);
   bool is_empty() const { return secrets_.empty(); }

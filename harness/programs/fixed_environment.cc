@@ -17,9 +17,9 @@ void record_mount(std::string& real, const std::string& directory) {
   if (real.starts_with(directory + "/")) real.erase(0, directory.size() + 1);
 }
 
-void record_variables(ProgramSpec& program) {
-  for (auto& [name, real] : program.mounts) record_mount(real.text, program.directory);
-  for (const std::string& name : std::exchange(program.inherit_environment, {})) {
+// Only the copy of the program that starts a machine gets the values, so no scenario has them.
+void add_inherited_values(ProgramSpec& program) {
+  for (const std::string& name : program.inherit_environment) {
     if (const char* value = sim::process::inherited_value(name))
       program.environment.try_emplace(name, value);
   }
@@ -32,7 +32,9 @@ void record_environment(ProgramSpec& program, bool is_from_report) {
   program.directory = sim::process::absolute_path(program.directory);
 
   // The request for consent prints the program, and must not show a secret that a report asks for.
-  if (!is_from_report) record_variables(program);
+  if (!is_from_report) {
+    for (auto& [name, real] : program.mounts) record_mount(real.text, program.directory);
+  }
   const auto stated = program.environment.find("PATH");
   if (stated != program.environment.end() && !program.package.executable.empty()) {
     const std::optional<std::string> folder =
@@ -58,7 +60,8 @@ void check_environment(const ProgramSpec& program, const std::string& path, Prob
     if (value != nullptr && std::string_view(value).find("{{") == std::string_view::npos) continue;
     problems.add(path + ".inherit_environment",
                  "the variable " + name +
-                     (value == nullptr ? " is not set in this shell"
+                     (value == nullptr ? " is not set in this shell. No scenario or report stores "
+                                         "its value, so set it, and run this command again"
                                        : " has '{{' in its value, which would be a template"));
   }
 }
@@ -67,6 +70,7 @@ sim::process::MachineOptions fixed_machine_options(const Run& run, ProgramSpec p
                                                    const std::string& name,
                                                    const TemplateNames& names) {
   record_environment(program, /*is_from_report=*/false);
+  add_inherited_values(program);
   program.environment.try_emplace("HOME", "/tmp");
   program.environment.try_emplace("LANG", "C.UTF-8");
 

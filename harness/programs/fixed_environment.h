@@ -9,8 +9,9 @@
 namespace faultline::harness {
 
 /// Writes into `program` what it would take from this process: the working directory, PATH, and the
-/// variables of `inherit_environment` and `mounts`. A report then has them. A directory that was
-/// recorded on another machine, and does not exist here, gives place to the working directory.
+/// directories of `mounts`. A report then has them, but not the values of `inherit_environment`. A
+/// directory that was recorded on another machine, and does not exist here, gives place to the
+/// working directory.
 void record_environment(ProgramSpec& program, bool is_from_report);
 
 /// Reports each variable of `inherit_environment` and `mounts` that has no value.

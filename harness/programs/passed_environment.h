@@ -9,6 +9,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/result.h"
@@ -25,7 +26,7 @@ std::string variable_for_replay(const std::string& name);
 /// The same for one program, because the services of a system may have different values.
 std::string variable_for_replay(const Program& program, const std::string& name);
 
-std::optional<std::string> passed_value(const Program& program, const std::string& name);
+std::optional<Secret> passed_value(const Program& program, const std::string& name);
 
 /// Returns NAME=VALUE for each passed variable. Errors: not_found, with the fix, if one has no
 /// value.
@@ -34,7 +35,7 @@ Result<std::vector<std::string>> passed_assignments(const Program& program);
 /// Returns the variables of this process that hold the passed value of some program.
 std::vector<std::string> inherited_passed_variables(std::span<const Program> programs);
 
-/// Returns the passed values of all programs, and the passwords inside their URLs and logins.
-std::vector<std::string> secrets_of(std::span<const Program> programs);
+/// Returns the name and the value of each passed variable of all programs.
+std::vector<std::pair<std::string, Secret>> passed_variables(std::span<const Program> programs);
 
 }  // namespace faultline::harness

@@ -93,7 +93,8 @@ Result<Program> preset_at(std::string_view word, bool has_own_name) {
   const std::string database = percent_decoded(url->target.substr(1, url->target.find('?') - 1));
   // No variable can hold a zero byte, and a line break would end a statement.
   const auto is_control = [](unsigned char letter) { return letter < ' '; };
-  if (!is_mock_server && std::ranges::any_of(url->user + url->password + database, is_control))
+  if (!is_mock_server &&
+      std::ranges::any_of(url->user + url->password.reveal() + database, is_control))
     return Error(Errc::invalid_argument,
                  "the user, password or database in the URL of " + program.name +
                      " has a control character. Write a '%' that begins no escape as %25");
@@ -101,7 +102,7 @@ Result<Program> preset_at(std::string_view word, bool has_own_name) {
   const std::string options =
       url->target.substr(std::min(url->target.find('?'), url->target.size()));
   for (const auto& [name, value] : {std::pair("user", url->user),
-                                    {"password", url->password},
+                                    {"password", url->password.reveal()},
                                     {"database", database},
                                     {"options", options}}) {
     // Celery's URLs end with two slashes for RabbitMQ's default virtual host.

@@ -161,9 +161,9 @@ TemplateNames template_names(std::span<const Program> all, const Program& own) {
   for (const Program& program : all) {
     names.lists.emplace(program.name, program.nodes());
     for (const std::string& variable : program.pass_environment) {
-      const std::optional<std::string> passed = passed_value(program, variable);
+      const std::optional<Secret> passed = passed_value(program, variable);
       for (const auto& [name, value] : own.parameters) {
-        if (passed && value.text == "$" + variable) names.texts[name] = *passed;
+        if (passed && value.text == "$" + variable) names.texts[name] = passed->reveal();
       }
     }
   }
@@ -208,7 +208,7 @@ ExternalProgram external_program(const Program& program) {
   if (!program.input.empty())
     text += "\nwith the input in " + shell_quote(program.input) +
             ", which a command or a server in `reads` would execute";
-  return {text, !program.real_time};
+  return {text, !program.real_time, program.inherit_environment};
 }
 
 void check_names(std::span<const Program> programs, Problems& problems) {

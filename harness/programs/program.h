@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/secret.h"
 #include "checkers/output_guarantee.h"
 #include "harness/programs/channel.h"
 #include "harness/programs/program_spec.h"
@@ -70,7 +71,7 @@ struct ServiceKeys {
 struct ApplicationKeys {
   std::vector<std::string> pass_environment;  // See passed_environment.h.
   /// The values that the command line or the project file has for those. They are no key of a file.
-  std::map<std::string, std::string> passed_values;
+  std::map<std::string, Secret> passed_values;
   std::vector<std::string> setup;  // These steps run once, and each run starts from their result.
   std::vector<std::string> broker_addresses;  // The brokers are also reachable at each HOST:PORT.
   bool tls = false;                           // The brokers and the mock servers also speak TLS.

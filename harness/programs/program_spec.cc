@@ -121,7 +121,8 @@ ExternalProgram external_program(const ProgramSpec& program) {
     text += "\nwith {{" + name + "}} = " + shell_quote(value.text);
   for (const std::string& directory : program.package.directories)
     text += "\nwith programs from " + shell_quote(directory);
-  return {text.substr(text.starts_with(' ') ? 1 : 0)};
+  return {.description = text.substr(text.starts_with(' ') ? 1 : 0),
+          .inherited_variables = program.inherit_environment};
 }
 
 void check_program(const ProgramSpec& program, bool is_server, const TemplateNames& names,

@@ -6,6 +6,8 @@
 #include <string>
 
 #include "base/endpoint.h"
+#include "base/secret.h"
+#include "harness/scenario/percent_escapes.h"
 
 namespace faultline::harness {
 
@@ -13,7 +15,7 @@ struct Url {
   std::string scheme;  // Excludes JDBC's "jdbc:" and SQLAlchemy's "+driver".
   // The escapes of the user and the password are decoded.
   std::string user;
-  std::string password;
+  Secret password;
   /// The port defaults to the standard port for http or https, and to 0 otherwise. 127.0.0.1
   /// becomes "localhost".
   Endpoint address;
@@ -22,10 +24,5 @@ struct Url {
 
 /// Returns: nothing if the text is not a URL with a host.
 std::optional<Url> parse_url(const std::string& text);
-
-/// Replaces each %XX by its byte.
-std::string percent_decoded(std::string_view text);
-/// Escapes all but the unreserved characters of RFC 3986, section 2.3.
-std::string percent_encoded(std::string_view text);
 
 }  // namespace faultline::harness

@@ -11,14 +11,19 @@
 
 namespace faultline::harness {
 
+/// Returns false for a scenario with real servers, or with a program that runs in real time.
+bool can_replay(const Scenario& scenario);
+
 struct RealRun {
   RunResult result;
   reports::Summary summary;
-  Result<> written;  // Of the artifact.
+  Result<std::string> folder;  // Of the artifact. It is empty if none was needed.
 };
 
-/// Runs the failure's seed in this process. Writes the artifact, unless `folder` is empty.
-/// Requires: failure.scenario.real is set.
-RealRun run_on_real_servers(Failure failure, const RunOptions& watching, const std::string& folder);
+/// Runs the failure's seed in this process. Writes the artifact into the folder `name` in `out`, or
+/// beside it if that has the evidence of another run (evidence_folder.h). If `out` is empty, only a
+/// run with a finding or a loss gets an artifact, in run-report.
+RealRun run_on_real_servers(Failure failure, const RunOptions& watching, const std::string& out,
+                            const std::string& name);
 
 }  // namespace faultline::harness

@@ -1,23 +1,19 @@
 #include "harness/report/report_folder.h"
 
-#include <fcntl.h>
-#include <sys/file.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
-#include <cerrno>
 #include <set>
 #include <utility>
 
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
 #include "harness/report/artifact.h"
+#include "harness/report/report_lock.h"
 
 namespace faultline::harness {
 namespace {
 
 constexpr const char* test_key_file = ".faultline-test";
-constexpr const char* test_lock_file = ".faultline-lock";
 constexpr const char* stale_folder = "stale";
 constexpr const char* further_failure_prefix = "failure-";
 constexpr std::size_t test_key_bytes_max = 256;
@@ -41,37 +37,6 @@ std::set<std::filesystem::path> folders_with_prefix(const std::filesystem::path&
 }
 
 }  // namespace
-
-/// The kernel releases the lock, so a test that was killed does not keep its folder. The lock is on
-/// a file, because write_output() locks the folder itself.
-class ReportFolder::Lock {
- public:
-  explicit Lock(const std::filesystem::path& folder) : path_(folder / test_lock_file) {
-    // The previous holder may have removed the file between this process's open() and its flock().
-    struct stat status{};
-    do {
-      ::close(descriptor_);
-      descriptor_ = ::open(path_.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0666);
-      if (descriptor_ < 0) descriptor_ = ::open(path_.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
-      if (descriptor_ < 0) return;
-      is_busy_ = ::flock(descriptor_, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
-    } while (!is_busy_ && ::fstat(descriptor_, &status) == 0 && status.st_nlink == 0);
-  }
-  Lock(const Lock&) = delete;
-  Lock& operator=(const Lock&) = delete;
-  ~Lock() {
-    if (descriptor_ < 0) return;
-    if (!is_busy_) ::unlink(path_.c_str());
-    ::close(descriptor_);
-  }
-
-  bool is_busy() const { return is_busy_; }
-
- private:
-  const std::filesystem::path path_;
-  int descriptor_ = -1;
-  bool is_busy_ = false;  // Another test holds the lock.
-};
 
 ReportFolder::ReportFolder(std::string key) : key_(std::move(key)) {}
 
@@ -100,7 +65,7 @@ std::filesystem::path ReportFolder::path_of_failure(std::size_t index) const {
 }
 
 std::vector<std::string> ReportFolder::temporary_paths() const {
-  std::vector<std::string> paths{(path_ / test_lock_file).string()};
+  std::vector<std::string> paths{(path_ / report_lock_file).string()};
   paths.insert(paths.end(), created_.rbegin(), created_.rend());
   return paths;
 }
@@ -118,7 +83,7 @@ void ReportFolder::create(const std::filesystem::path& folder) {
 /// Unless the folder is another test's, makes its report stale, and reserves it if it is the first.
 Result<> ReportFolder::visit(const std::filesystem::path& folder) {
   create(folder);
-  auto lock = std::make_unique<Lock>(folder);
+  auto lock = std::make_unique<ReportLock>(folder);
   if (lock->is_busy() || has_report_of_other_test(folder, key_)) return {};
 
   std::error_code ignored;

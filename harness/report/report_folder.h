@@ -20,6 +20,8 @@
 
 namespace faultline::harness {
 
+class ReportLock;
+
 class ReportFolder {
  public:
   /// Reserves `wanted`, or a folder inside it, and moves this test's earlier reports to `stale/`.
@@ -46,8 +48,6 @@ class ReportFolder {
   Result<> keep_new_report();
 
  private:
-  class Lock;
-
   explicit ReportFolder(std::string key);
   void create(const std::filesystem::path& folder);
   Result<> visit(const std::filesystem::path& folder);
@@ -55,7 +55,7 @@ class ReportFolder {
 
   const std::string key_;
   std::filesystem::path path_;  // Empty until a folder is reserved.
-  std::unique_ptr<Lock> lock_;
+  std::unique_ptr<ReportLock> lock_;
   std::vector<std::filesystem::path> created_;
   std::vector<std::filesystem::path> stale_;
   bool has_met_other_report_ = false;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "harness/campaign/inherited_variables.h"
 #include "harness/campaign/seed_report.h"
 #include "harness/campaign/tested_rows.h"
 #include "harness/run/run.h"
@@ -50,6 +51,8 @@ reports::Summary summary_of_setup(const Failure& failure, harness::Scenario samp
   if (summary.is_real && failure.as_run) summary.scenario_as_run = write_scenario(*failure.as_run);
   for (const std::string& setting : failure.settings)
     summary.settings.push_back("--set " + setting);
+  for (const std::string& name : inherited_variables_of(sampled))
+    summary.settings.push_back("needs the variable " + name);
   for (const std::string& name : sampled.bugs) {
     const Bug& known = *sampled.system->catalog().find_bug(name);
     summary.mistakes.push_back(

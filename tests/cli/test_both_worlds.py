@@ -39,7 +39,7 @@ def result_of(name, *options):
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_the_verdict_is_the_same(name):
+def test_the_verdict_is_the_same(name, folder):
     simulated, real = result_of(name), result_of(name, "--real")
     assert simulated["verdict"] == real["verdict"]
     cells = (f"{simulated[key]} / {real[key]}" for key in ("lost", "writes", "reads"))

@@ -98,7 +98,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   (void)signature_of_stall(threads);
 
   harness::SecretMask mask;
-  mask.add_secret(halves[0].substr(0, 100));
+  mask.add_secret(Secret(halves[0].substr(0, 100)));
   for (const char* start : {"", "<?xml "}) (void)mask.masked_document(start + halves[1]);
 
   harness::InputIds ids;

@@ -26,6 +26,7 @@
 #include "harness/campaign/files.h"
 #include "harness/campaign/masked_output.h"
 #include "harness/campaign/output_files.h"
+#include "harness/campaign/private_files.h"
 #include "harness/report/report_folder.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/spec.h"
@@ -106,7 +107,7 @@ Result<> prepare_kept_folder(const AppOptions& options, const std::filesystem::p
     return Error(Errc::already_exists,
                  "--keep: " + folder.string() + " is not from Faultline; move it, or change --out");
   std::filesystem::remove_all(folder, ignored);
-  std::filesystem::create_directories(folder, ignored);
+  TRY(harness::create_private_folder(folder));  // Its files are not masked.
   return harness::save_text(mark.string(), "");
 }
 

@@ -47,7 +47,8 @@ Result<> pass_variable(const std::string& argument, harness::Program& program) {
 
   if (std::ranges::count(program.pass_environment, name) == 0)
     program.pass_environment.push_back(name);
-  if (equals != std::string::npos) program.passed_values[name] = argument.substr(equals + 1);
+  if (equals != std::string::npos)
+    program.passed_values[name] = Secret(argument.substr(equals + 1));
   return {};
 }
 
@@ -121,15 +122,16 @@ void hide_password(std::string_view word, harness::Program& server, harness::Pro
   if (server.parameters.contains("options")) {
     std::string& options = server.parameters["options"].text;
     if (std::string escaped; RE2::PartialMatch(options, option, nullptr, &escaped))
-      url->password = harness::percent_decoded(escaped);
+      url->password = Secret(harness::percent_decoded(escaped));
     RE2::Replace(&options, option, "\\1any");
   }
 
   if (url->password.empty()) return;
   // Such a password is in the report anyway, and to mask it would garble the logs.
-  const bool is_public = url->password == url->user || url->password == server.name;
+  const std::string& password = url->password.reveal();
+  const bool is_public = password == url->user || password == server.name;
   const bool is_checked = server.parameters.contains("password");
-  if (is_public || (!is_checked && url->password.size() < harness::secret_length_min)) return;
+  if (is_public || (!is_checked && password.size() < harness::long_secret_length)) return;
 
   std::string variable = "FAULTLINE_" + server.name + "_PASSWORD";
   for (char& letter : variable)

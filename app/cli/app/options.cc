@@ -275,7 +275,7 @@ Result<> apply_settings(const harness::ProjectTest& test, CLI::App& sub, AppOpti
   for (const auto& [name, value] : test.environment) options.tested.environment[name] = {value};
   for (const auto& [name, value] : test.secrets) {
     if (std::ranges::count(options.environment, name) == 0)
-      options.environment.insert(options.environment.begin(), name + "=" + value);
+      options.environment.insert(options.environment.begin(), name + "=" + value.reveal());
   }
   return {};
 }

@@ -72,7 +72,7 @@ ExitCode execute_with_variables(const fs::path& folder, const harness::ProjectTe
   for (const harness::Program& program : spec_of(*scenario).programs) {
     for (const auto& [name, value] : program.passed_values)
       variables[options.services.empty() ? harness::variable_for_replay(name)
-                                         : variable_for_replay(program, name)] = value;
+                                         : variable_for_replay(program, name)] = value.reveal();
   }
   std::vector<std::string> assignments;
   for (const auto& [name, value] : variables) assignments.push_back(name + "=" + value);

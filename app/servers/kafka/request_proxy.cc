@@ -599,10 +599,11 @@ std::unique_ptr<Stream> RequestProxy::intercept(const Endpoint& target,
 ServeLogin RequestProxy::login() const {
   const std::vector<Program>& programs = programs_of(run_.scenario);
   const auto program = std::ranges::find_if(programs, &Program::login);
-  const std::string login =
-      program != programs.end() ? passed_value(*program, login_variable).value_or("") : "";
+  const Secret login = program != programs.end()
+                           ? passed_value(*program, login_variable).value_or(Secret())
+                           : Secret();
   return [login](Stream& to_program, Stream& to_broker) {
-    return serve_login(to_program, to_broker, login);
+    return serve_login(to_program, to_broker, login.reveal());
   };
 }
 

@@ -85,8 +85,9 @@ Result<> initiate(MongoConnection& connection, const Url& url, const std::string
   }
   if (url.user.empty()) return {};
   for (const std::string& home : std::set<std::string>{"admin", database}) {
-    TRY(connection.run(
-        home, {{"createUser", url.user}, {"pwd", url.password}, {"roles", MongoCommand::array()}}));
+    TRY(connection.run(home, {{"createUser", url.user},
+                              {"pwd", url.password.reveal()},
+                              {"roles", MongoCommand::array()}}));
   }
   return {};
 }

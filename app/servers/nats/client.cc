@@ -75,7 +75,8 @@ class NatsConnection final : public QueueConnection {
     natsOptions_SetURL(options, ("nats://" + to_string(url.address)).c_str());
     natsOptions_SetAllowReconnect(options, false);
     natsOptions_SetSendAsap(options, true);
-    if (!url.user.empty()) natsOptions_SetUserInfo(options, url.user.c_str(), url.password.c_str());
+    if (!url.user.empty())
+      natsOptions_SetUserInfo(options, url.user.c_str(), url.password.reveal().c_str());
 
     natsConnection* connection = nullptr;
     const natsStatus status = natsConnection_Connect(&connection, options);

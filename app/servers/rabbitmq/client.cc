@@ -94,7 +94,7 @@ class RabbitConnection final : public QueueConnection {
     const bool is_guest = url.user.empty();
     const amqp_rpc_reply_t login = amqp_login(
         state(), vhost.c_str(), 0, AMQP_DEFAULT_FRAME_SIZE, /*heartbeat=*/0, AMQP_SASL_METHOD_PLAIN,
-        is_guest ? "guest" : url.user.c_str(), is_guest ? "guest" : url.password.c_str());
+        is_guest ? "guest" : url.user.c_str(), is_guest ? "guest" : url.password.reveal().c_str());
     if (login.reply_type != AMQP_RESPONSE_NORMAL) return queue_error("the login has failed");
     return open_channel();
   }

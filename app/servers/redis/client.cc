@@ -51,7 +51,7 @@ class RedisConnection final : public QueueConnection {
     context_.reset(redisConnect(url.address.host.c_str(), url.address.port));
     if (context_->err != 0) return queue_error(context_->errstr);
     own_database_ = integer_value<int>(url.target.substr(1)).value_or(0);
-    if (!url.password.empty()) TRY(ask({"AUTH", url.password}));
+    if (!url.password.empty()) TRY(ask({"AUTH", url.password.reveal()}));
     return {};
   }
 

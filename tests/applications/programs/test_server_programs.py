@@ -339,7 +339,9 @@ def test_a_report_replays_in_another_shell_and_folder(folder):
     store = server(f"env; {IDLE}", 'inherit_environment = ["NAMED"]')
     run(1, store, client(LOSES), variables={"NAMED": "one"})
     moved = shutil.copytree(reported("report.html").parent, folder / "elsewhere/report")
-    options = {"cwd": moved.parent, "variables": {"OTHER": "two"}, "status": 1}
+    assert "needs the variable NAMED" in (moved / "report.html").read_text()
+    assert "NAMED is not set" in text_of(moved / "report.html", "--allow-commands", status=2)
+    options = {"cwd": moved.parent, "variables": {"NAMED": "one", "OTHER": "two"}, "status": 1}
     assert "matches the report" in text_of(moved / "report.html", "--allow-commands", **options)
 
 

@@ -60,28 +60,28 @@ TEST_CASE("programs: the secrets include the passwords in the values of every pr
   std::vector<Program> programs(2);
   programs[1].pass_environment = {"A", "B", "C", "D"};
   programs[1].login = true;
-  programs[1].passed_values = {{"A", "amqp://a:one%40@x,amqp://b:two@y"},
-                               {"B", "jdbc:mysql://db/shop?password=three&ssl=true"},
-                               {"C", "shop:fo@ur@tcp(db:3306)/shop"},
-                               {"D", "redis://:fi/ve@cache"},
-                               {login_variable, "alice:six"}};
+  programs[1].passed_values = {{"A", Secret("amqp://a:one%40@x,amqp://b:two@y")},
+                               {"B", Secret("jdbc:mysql://db/shop?password=three&ssl=true")},
+                               {"C", Secret("shop:fo@ur@tcp(db:3306)/shop")},
+                               {"D", Secret("redis://:fi/ve@cache")},
+                               {login_variable, Secret("alice:six")}};
 
-  const std::vector<std::string> secrets = secrets_of(programs);
+  const std::vector<Secret> secrets = secrets_of(programs);
   for (const char* password : {"one%40", "one@", "two", "three", "fo@ur", "fi/ve", "six"})
-    CHECK(std::ranges::count(secrets, password) > 0);
+    CHECK(std::ranges::count(secrets, Secret(password)) > 0);
 }
 
 TEST_CASE("programs: shrinking keeps the passed values, and no scenario file has them") {
   Scenario scenario(application_system());
   Program& program = spec_of(scenario).programs.emplace_back();
   program.pass_environment = {"TOKEN"};
-  program.passed_values = {{"TOKEN", "open-sesame"}};
+  program.passed_values = {{"TOKEN", Secret("open-sesame")}};
   CHECK(write_scenario(scenario).find("open-sesame") == std::string::npos);
 
   const std::vector<Division> divisions = divisions_of(application_system());
   const Division& settings = *find_division(divisions, "settings");
   const Scenario smaller = settings.without(scenario, std::vector(settings.count(scenario), true));
-  CHECK(passed_value(spec_of(smaller).programs.at(0), "TOKEN") == "open-sesame");
+  CHECK(passed_value(spec_of(smaller).programs.at(0), "TOKEN") == Secret("open-sesame"));
 }
 
 TEST_CASE("programs: the login in a URL is decoded, and reaches scripts only in variables") {

@@ -7,7 +7,7 @@ namespace {
 
 SecretMask mask_for(std::initializer_list<std::string_view> secrets) {
   SecretMask mask;
-  for (const std::string_view secret : secrets) mask.add_secret(secret);
+  for (const std::string_view secret : secrets) mask.add_secret(Secret(std::string(secret)));
   return mask;
 }
 
@@ -47,13 +47,28 @@ TEST_CASE("secret mask: wrapped secrets, their lines and overlapping ones are ma
   CHECK(mask_for({"open sesame now"}).masked("# open\n# sesame now.") == "# ***.");
   CHECK(mask_for({"first-line\nsecond-line\n"}).masked("a second-line b") == "a *** b");
   CHECK(mask_for({"abcd1234", "1234wxyz"}).masked("(abcd1234wxyz)") == "(***)");
-  CHECK(mask_for({"rollback", "short"}).masked("roll back, short") == "roll back, short");
+  CHECK(mask_for({"rollback", "one"}).masked("roll back, one") == "roll back, one");
+}
+
+TEST_CASE("secret mask: a short word or number is masked, except inside a longer one") {
+  const SecretMask mask = mask_for({"hunter2", "open", "4711"});
+  CHECK(mask.masked("xhunter2y open=4711 pin4711") == "x***y ***=*** pin***");
+  CHECK(mask.masked(R"(a\nopen u%3Aopen%40db)") == R"(a\n*** u%3A***%40db)");
+  CHECK(mask.masked("reopen opened 147110") == "reopen opened 147110");
+}
+
+TEST_CASE("secret mask: a hex dump shows no secret, also if it has only a part of one") {
+  const SecretMask mask = mask_for({"ABCDEFGH"});
+  CHECK(mask.masked("sent 00 41 42 43 44 45 46 47 48 0a") == "sent 00 *** 0a");
+  CHECK(mask.masked("00 01 41 42 43 44 45") == "00 01 ***");
+  CHECK(mask.masked("44 45 46 47 48 0a") == "*** 0a");
+  CHECK(mask.masked("41 42 43 44 00 01") == "41 42 43 44 00 01");
 }
 
 TEST_CASE("secret mask: a public name is not masked, whenever it becomes known") {
   SecretMask mask = mask_for({"postgres", "http://user:madeup77@partner"});
   mask.add_public(R"(user = "postgres", reads = ["orders-in"], command = "echo http...")");
-  mask.add_secret("orders-in");
+  mask.add_secret(Secret("orders-in"));
   CHECK(mask.masked("postgres orders-in http... http://user:madeup77@partner") ==
         "postgres orders-in http... ***");
 }
