@@ -71,8 +71,10 @@ void add_user(CLI::App& app, UserOptions& options, Command& command) {
   CLI::App* set = add(
       "set", "Create a user, or change the password; it is read from the terminal or from stdin",
       Action::set);
-  set->add_option("--password", options.password,
-                  "The password, instead of stdin; other users of this machine can see it");
+  set->add_option_function<std::string>(
+      "--password",
+      [&options](const std::string& password) { options.password = Secret(password); },
+      "The password, instead of stdin; other users of this machine can see it");
   set->add_option("--iterations", options.iterations,
                   "The number of iterations of the password hash")
       ->check(CLI::Range(4096, 16384))

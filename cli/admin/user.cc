@@ -19,7 +19,7 @@ bool is_chosen(const UserOptions& options, sasl::Mechanism mechanism) {
 
 /// Returns the password from the options, or reads it from stdin. A terminal does not echo the
 /// password.
-std::string read_password(const UserOptions& options) {
+Secret read_password(const UserOptions& options) {
   if (!options.password.empty()) return options.password;
   std::string password;
   if (::isatty(STDIN_FILENO) == 0) {
@@ -27,7 +27,7 @@ std::string read_password(const UserOptions& options) {
   } else if (const char* typed = ::getpass(("Password for " + options.name + ": ").c_str())) {
     password = typed;
   }
-  return password;
+  return Secret(std::move(password));
 }
 
 client::ClientResult<> list_users(const Administration& cluster, client::UserAdmin& users,
@@ -42,13 +42,13 @@ client::ClientResult<> list_users(const Administration& cluster, client::UserAdm
 
 client::ClientResult<> set_user(const Administration& cluster, client::UserAdmin& users,
                                 const UserOptions& options) {
-  const std::string password = read_password(options);
+  const Secret password = read_password(options);
   if (password.empty())
     return Error(Errc::invalid_argument, "expected a password, on stdin or with --password");
   for (const sasl::Mechanism mechanism :
        {sasl::Mechanism::scram_sha_256, sasl::Mechanism::scram_sha_512}) {
     if (!is_chosen(options, mechanism)) continue;
-    TRY(users.set_password({options.name, mechanism, options.iterations}, password,
+    TRY(users.set_password({options.name, mechanism, options.iterations}, password.reveal(),
                            cluster.deadline()));
     fmt::print("set the {} password of {}\n", to_string(mechanism), options.name);
   }

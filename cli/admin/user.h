@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "base/secret.h"
 #include "cli/client/client_session.h"
 
 namespace faultline::cli {
@@ -15,7 +16,7 @@ struct UserOptions {
   Action action = Action::list;
   std::string name;       // For `list`, an empty name means all users.
   std::string mechanism;  // If empty, both SCRAM mechanisms are selected.
-  std::string password;   // If empty, the password is read from the terminal or from stdin.
+  Secret password;        // If empty, the password is read from the terminal or from stdin.
   std::int32_t iterations = 4096;
   bool json = false;
   bool force = false;  // Allows `delete` to remove the password of the command's own login.

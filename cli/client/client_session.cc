@@ -101,8 +101,11 @@ ExitCode ClientSession::usage(std::string_view message) const {
 
 Result<std::pair<std::string, std::string>> parse_setting(std::string_view text) {
   const std::size_t equals = text.find('=');
+  // The error does not quote the text, because it may have a password.
   if (equals == 0 || equals == std::string_view::npos) {
-    return Error(Errc::invalid_argument, "expected NAME=VALUE, got '" + std::string(text) + "'");
+    return Error(Errc::invalid_argument,
+                 fmt::format("expected NAME=VALUE, got a setting without {}",
+                             equals == 0 ? "a name" : "'='"));
   }
   return std::pair(std::string(text.substr(0, equals)), std::string(text.substr(equals + 1)));
 }

@@ -108,6 +108,7 @@ Result<std::vector<std::int32_t>> nodes_to_start(const LocalCluster& cluster) {
 Result<> up(const ClusterOptions& options) {
   const bool is_new = !LocalCluster::exists(options.directory);
   const std::unique_ptr<LocalCluster> cluster = TRY(create_or_open(options));
+  if (options.metrics) TRY(cluster->serve_metrics());
 
   const std::vector<std::int32_t> started = TRY(nodes_to_start(*cluster));
   Result<> ready = cluster->start(started);

@@ -10,6 +10,10 @@
 
 namespace faultline::cli {
 
+/// Each node is a process with several ports and threads on one machine.
+inline constexpr std::int32_t local_brokers_max = 100;
+inline constexpr std::int32_t local_controllers_max = 25;
+
 struct ClusterOptions {
   enum class Action : std::uint8_t {
     up,
@@ -39,9 +43,10 @@ struct ClusterOptions {
   std::uint16_t port = 0;             // The port of the first node. If 0, `up` chooses free ports.
   std::vector<std::string> settings;  // The KEY=VALUE settings that `up` gives to every node.
   bool secure = false;                // If true, `up` enables TLS, SCRAM and ACLs.
-  bool proxy = false;                 // If true, `up` puts the nodes behind the proxy at once.
-  bool container = false;             // If true, `up` follows container_plan.h.
-  std::string config;                 // The container's properties file, if it has one.
+  bool metrics = false;    // If true, `up` opens ports for metrics in a secure cluster too.
+  bool proxy = false;      // If true, `up` puts the nodes behind the proxy at once.
+  bool container = false;  // If true, `up` follows container_plan.h.
+  std::string config;      // The container's properties file, if it has one.
   /// The two sides of `partition` and `delay`, as lists of ids, "servers" and "clients".
   std::string nodes;
   std::string peers = "servers,clients";

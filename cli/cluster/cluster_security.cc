@@ -1,15 +1,14 @@
 #include "cli/cluster/cluster_security.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <unistd.h>
 
 #include <array>
 #include <chrono>
 #include <filesystem>
 
 #include "base/properties.h"
+#include "harness/campaign/private_files.h"
 #include "runtime/asio/real_secrets.h"
 #include "tls/authority.h"
 
@@ -20,16 +19,6 @@ constexpr std::string_view administrator = "admin";
 
 std::string absolute_path(const std::string& directory, std::string_view file) {
   return (std::filesystem::absolute(directory) / file).lexically_normal().string();
-}
-
-/// Writes a file that only its owner can read.
-Result<> write_private_file(const std::string& path, const std::string& text) {
-  ::unlink(path.c_str());
-  const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-  const bool is_written = file >= 0 && ::write(file, text.data(), text.size()) == std::ssize(text);
-  if (file >= 0 && ::close(file) == 0 && is_written) return {};
-  ::unlink(path.c_str());
-  return Error(Errc::io_error, "cannot write " + path);
 }
 
 tls::CertificateRequest request_for(const std::string& name, std::vector<std::string> hosts) {
@@ -44,8 +33,8 @@ Result<> create_cluster_security(const std::string& directory, const std::string
   const tls::Identity authority =
       TRY(tls::make_authority(secrets, request_for("Faultline local cluster", {})));
   const std::string trusted = absolute_path(directory, "ca.pem");
-  TRY(write_private_file(directory + "/ca.key", authority.key));
-  TRY(write_private_file(trusted, authority.certificate));
+  TRY(harness::write_private_file(directory + "/ca.key", authority.key));
+  TRY(harness::write_private_file(trusted, authority.certificate));
 
   std::array<std::uint8_t, 16> random{};
   secrets.fill(random);
@@ -54,13 +43,13 @@ Result<> create_cluster_security(const std::string& directory, const std::string
   const std::string common = fmt::format(
       "bootstrap.servers={}\nsecurity.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-256\n",
       bootstrap);
-  TRY(write_private_file(
+  TRY(harness::write_private_file(
       directory + "/java.properties",
       fmt::format(
           "{}sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required "
           "username=\"{}\" password=\"{}\";\nssl.truststore.type=PEM\nssl.truststore.location={}\n",
           common, administrator, password, trusted)));
-  return write_private_file(
+  return harness::write_private_file(
       directory + "/client.properties",
       fmt::format("{}sasl.username={}\nsasl.password={}\nssl.ca.location={}\n", common,
                   administrator, password, trusted));
@@ -75,7 +64,7 @@ Result<> issue_node_certificate(const std::string& directory, const std::string&
                                 TRY(secrets.read_file(directory + "/ca.pem"))};
   const tls::Identity node = TRY(
       tls::issue_certificate(secrets, authority, request_for(name, {"localhost", "127.0.0.1"})));
-  return write_private_file(store, node.key + node.certificate);
+  return harness::write_private_file(store, node.key + node.certificate);
 }
 
 std::string security_properties(const std::string& directory, const std::string& node_directory) {
@@ -91,7 +80,7 @@ std::string security_properties(const std::string& directory, const std::string&
       administrator);
 }
 
-Result<std::string> administrator_of(const std::string& directory) {
+Result<Secret> administrator_of(const std::string& directory) {
   const std::string path = directory + "/client.properties";
   std::string password;
   TRY(parse_properties(path, TRY(RealSecrets().read_file(path)),
@@ -99,7 +88,7 @@ Result<std::string> administrator_of(const std::string& directory) {
                          if (key == "sasl.password") password = value;
                          return Result<>();
                        }));
-  return fmt::format("SCRAM-SHA-256=[name={},password={}]", administrator, password);
+  return Secret(fmt::format("SCRAM-SHA-256=[name={},password={}]", administrator, password));
 }
 
 std::string client_file_of(const std::string& directory) {

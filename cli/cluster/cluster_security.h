@@ -10,6 +10,7 @@
 #include <string>
 
 #include "base/result.h"
+#include "base/secret.h"
 
 namespace faultline::cli {
 
@@ -26,7 +27,7 @@ std::string security_properties(const std::string& directory, const std::string&
 
 /// Returns the administrator in the form that `format --add-scram` takes. Errors: those of reading
 /// the file.
-Result<std::string> administrator_of(const std::string& directory);
+Result<Secret> administrator_of(const std::string& directory);
 
 /// The path of client.properties; empty if the cluster has none.
 std::string client_file_of(const std::string& directory);

@@ -140,6 +140,7 @@ Result<ClusterState> ClusterState::load(const std::string& directory) {
     json.at("first_port").get_to(state.first_port);
     json.at("settings").get_to(state.settings);
     state.is_secure = json.value("secure", false);
+    state.has_metrics = json.value("metrics", !state.is_secure);
     if (json.contains("proxy")) read_proxy(json.at("proxy"), state);
 
     for (const ordered_json& one : json.at("nodes")) {
@@ -154,13 +155,10 @@ Result<ClusterState> ClusterState::load(const std::string& directory) {
 }
 
 Result<> ClusterState::save(const std::string& directory) const {
-  ordered_json json{{"version", version},
-                    {"cluster_id", cluster_id},
-                    {"next_id", next_id},
-                    {"first_port", first_port},
-                    {"settings", settings},
-                    {"secure", is_secure},
-                    {"nodes", ordered_json::array()}};
+  ordered_json json{{"version", version},     {"cluster_id", cluster_id},
+                    {"next_id", next_id},     {"first_port", first_port},
+                    {"settings", settings},   {"secure", is_secure},
+                    {"metrics", has_metrics}, {"nodes", ordered_json::array()}};
   for (const auto& [id, node] : nodes) json["nodes"].push_back(to_json(node));
   if (has_proxy) json["proxy"] = proxy_json(*this);
   return write_small_file(file_of(directory), reports::json_text(json, 2) + "\n");
@@ -168,7 +166,7 @@ Result<> ClusterState::save(const std::string& directory) const {
 
 Result<std::unique_ptr<ClusterLock>> ClusterLock::take(const std::string& directory) {
   const std::string path = directory + "/lock";
-  const int file = open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+  const int file = open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
   if (file < 0) return Error(Errc::io_error, fmt::format("{}: {}", path, std::strerror(errno)));
   std::unique_ptr<ClusterLock> lock(new ClusterLock(file));
   if (flock(file, LOCK_EX | LOCK_NB) == 0) return lock;

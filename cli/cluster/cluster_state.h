@@ -32,7 +32,7 @@ struct ClusterNode {
   Endpoint listener;  // The address for clients.
   /// The address for the quorum. The port is 0 if the node is only a broker.
   Endpoint controller_listener;
-  Endpoint metrics_listener;  // The port is 0 if an older version created the node.
+  Endpoint metrics_listener;  // The port is 0 if the node serves no metrics.
   /// If not 0, the proxy has the two listeners above, and the node listens on these ports.
   std::uint16_t back_port = 0;
   std::uint16_t controller_back_port = 0;
@@ -77,7 +77,8 @@ struct ClusterState {
   /// The port of node 1. Later nodes use consecutive ports. If 0, any free ports are used.
   std::uint16_t first_port = 0;
   std::vector<std::string> settings;
-  bool is_secure = false;  // Whether TLS, SCRAM and ACLs are on (cluster_security.h).
+  bool is_secure = false;   // Whether TLS, SCRAM and ACLs are on (cluster_security.h).
+  bool has_metrics = true;  // Whether a node opens a port for metrics at its next start.
   std::map<std::int32_t, ClusterNode> nodes;
   bool has_proxy = false;  // Whether new nodes are put behind the proxy (cluster_proxy.h).
   Process proxy;

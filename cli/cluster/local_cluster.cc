@@ -13,11 +13,14 @@
 #include "base/properties.h"
 #include "base/uuid.h"
 #include "broker/config/broker_config.h"
+#include "cli/client/client_session.h"
+#include "cli/cluster/cluster.h"
 #include "cli/cluster/cluster_files.h"
 #include "cli/cluster/cluster_proxy.h"
 #include "cli/cluster/ensemble_view.h"
 #include "cli/node/format.h"
 #include "cli/node/key_file.h"
+#include "harness/campaign/private_files.h"
 #include "sim/process/command.h"
 #include "sim/process/network/loopback.h"
 #include "zookeeper/server/config.h"
@@ -65,13 +68,6 @@ std::string some_of(const std::vector<std::string>& names) {
   return text;
 }
 
-Result<> make_directory(const std::string& path) {
-  std::error_code error;
-  std::filesystem::create_directories(path, error);
-  if (error) return Error(Errc::io_error, path + ": " + error.message());
-  return {};
-}
-
 /// Returns how many brokers are voters: if possible, enough to survive the loss of one. The number
 /// is never even, because the extra voter would add cost but no fault tolerance.
 std::int32_t voting_brokers(std::int32_t brokers) { return brokers >= voters_max ? voters_max : 1; }
@@ -95,7 +91,7 @@ bool LocalCluster::exists(const std::string& directory) {
 
 Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& directory,
                                                            const ClusterPlan& plan) {
-  TRY(make_directory(directory));
+  TRY(harness::create_private_folder(directory));
   std::unique_ptr<ClusterLock> lock = TRY(ClusterLock::take(directory));
   if (exists(directory))
     return Error(Errc::already_exists, "there is a cluster in " + directory + " already");
@@ -106,6 +102,7 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
   state.first_port = plan.first_port;
   state.settings = plan.settings;
   state.is_secure = plan.is_secure;
+  state.has_metrics = !plan.is_secure;
   state.has_proxy = plan.has_proxy;
   state.public_listeners = plan.public_listeners;
 
@@ -143,6 +140,7 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::create(const std::string& di
     }
   }
 
+  make_cluster_private(directory);
   TRY(write_key_file(key_file_in(directory), sample_key()));
   if (plan.is_secure) {
     std::vector<Endpoint> brokers;
@@ -161,12 +159,14 @@ Result<std::unique_ptr<LocalCluster>> LocalCluster::open(const std::string& dire
   std::unique_ptr<LocalCluster> cluster(
       new LocalCluster(directory, TRY(ClusterLock::take(directory))));
   cluster->state_ = TRY(ClusterState::load(directory));
+  make_cluster_private(directory);
   return cluster;
 }
 
 Result<std::unique_ptr<const LocalCluster>> LocalCluster::peek(const std::string& directory) {
   std::unique_ptr<LocalCluster> cluster(new LocalCluster(directory, nullptr));
   cluster->state_ = TRY(ClusterState::load(directory));
+  make_cluster_private(directory);
   return std::unique_ptr<const LocalCluster>(std::move(cluster));
 }
 
@@ -204,7 +204,24 @@ std::vector<Endpoint> LocalCluster::zookeeper_addresses() const {
 
 // ---- nodes and their settings ----
 
+Result<> LocalCluster::serve_metrics() {
+  state_.has_metrics = true;
+  return save();
+}
+
+Result<> LocalCluster::choose_metrics_port(ClusterNode& node) const {
+  std::uint16_t& port = node.metrics_listener.port;
+  if (!state_.has_metrics) port = 0;
+  if (state_.has_metrics && port == 0) port = TRY(free_ports().next());
+  return {};
+}
+
 Result<std::int32_t> LocalCluster::add_node(bool is_controller) {
+  const auto is_broker = [](const auto& entry) { return entry.second.is_broker; };
+  if (std::ranges::count_if(state_.nodes, is_broker) >= local_brokers_max)
+    return Error(Errc::invalid_argument,
+                 fmt::format("a local cluster has at most {} brokers", local_brokers_max));
+
   const std::int32_t id = TRY(make_node(is_controller));
   TRY(save());
   if (is_controller) TRY(update_properties());
@@ -226,7 +243,8 @@ Result<std::int32_t> LocalCluster::make_node(bool is_controller) {
                    wanted > 0 ? static_cast<std::uint16_t>(wanted) : TRY(free.next())};
   node.controller_listener = {std::string(host),
                               is_controller ? TRY(free.next()) : std::uint16_t{0}};
-  node.metrics_listener = {std::string(host), TRY(free.next())};
+  node.metrics_listener = {std::string(host),
+                           state_.has_metrics ? TRY(free.next()) : std::uint16_t{0}};
   if (state_.has_proxy) TRY(choose_back_ports(node, free));
 
   const std::int32_t id = node.id;
@@ -363,19 +381,17 @@ Result<std::string> LocalCluster::checked_properties_of(const ClusterNode& node)
 Result<> LocalCluster::check_settings() const {
   BrokerConfig config;
   for (const std::string& setting : state_.settings) {
-    const std::size_t equals = setting.find('=');
-    if (equals == std::string::npos)
-      return Error(Errc::invalid_argument, "--set: expected KEY=VALUE, got '" + setting + "'");
-    const std::string key = setting.substr(0, equals);
+    const auto [key, value] = TRY(parse_setting(setting));
     const bool is_metrics_address =
         key == "metrics.listener" || key.starts_with("metricsProvider.http");
     const bool is_zookeeper_address = key.starts_with("clientPort") || key.starts_with("server.");
+    if (is_metrics_address && state_.is_secure)
+      return Error(Errc::invalid_argument, "--set: " + key + " is set for each node by --metrics");
     if (std::ranges::find(own_keys, key) != own_keys.end() || is_metrics_address ||
         is_zookeeper_address)
       return Error(Errc::invalid_argument, "--set: " + key + " is set automatically for each node");
 
     if (is_for_zookeeper(state_, setting)) continue;
-    const std::string value = setting.substr(equals + 1);
     TRY(find_security_key(key) != nullptr ? set_property(config, key, value)
                                           : set_broker_config(config, key, value));
   }
@@ -418,7 +434,9 @@ Result<std::vector<std::string>> LocalCluster::prepare_zookeeper(const ClusterNo
 Result<> LocalCluster::start_one(ClusterNode& node) {
   if (state_of(node.process) != ProcessState::gone) return {};
   const std::string path = path_of(node.id);
-  TRY(make_directory(path + "/data"));
+  TRY(harness::create_private_folder(path));
+  TRY(harness::create_private_folder(path + "/data"));
+  TRY(choose_metrics_port(node));
   TRY(give_key_if_new(path + "/data"));
   std::vector<std::string> command =
       TRY(node.is_zookeeper ? prepare_zookeeper(node) : prepare_broker(node));
@@ -470,7 +488,7 @@ Result<> LocalCluster::format_once(ClusterNode& node) {
   storage.directory_id = TRY(parse_uuid(node.directory_id));
   if (node.votes_first) storage.voters = TRY(first_voters());
 
-  std::vector<std::string> users;
+  std::vector<Secret> users;
   if (state_.is_secure && node.votes_first) users.push_back(TRY(administrator_of(directory_)));
   const Result<> formatted = format_directory(path_of(node.id) + "/data", storage, users);
   // An earlier command may have formatted the directory and ended before it could record that.

@@ -64,7 +64,9 @@ class LocalCluster {
   std::string client_file() const { return client_file_of(directory_); }
   std::string log_of(std::int32_t id) const { return path_of(id) + "/log"; }
 
-  /// Adds a node without starting it. Errors: io_error.
+  /// Gives each node a port for metrics from its next start on. Errors: io_error.
+  Result<> serve_metrics();
+  /// Adds a node without starting it. Errors: invalid_argument beyond local_brokers_max; io_error.
   Result<std::int32_t> add_node(bool is_controller);
   /// Requires: the node is not running. Its files are kept.
   Result<> forget_node(std::int32_t id);
@@ -119,6 +121,7 @@ class LocalCluster {
   std::string path_of(std::int32_t id) const { return directory_ + "/node-" + std::to_string(id); }
   Result<std::int32_t> make_node(bool is_controller);
   Result<> choose_back_ports(ClusterNode& node, sim::proxy::FreePorts& free);
+  Result<> choose_metrics_port(ClusterNode& node) const;
   sim::proxy::FreePorts free_ports() const;
   std::string listener_properties(const ClusterNode& node) const;
   std::string properties_of(const ClusterNode& node) const;

@@ -53,11 +53,11 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
       "up", "Start a new cluster, or the stopped nodes of one, and print its bootstrap addresses",
       Action::up);
   up->add_option("--brokers", options.brokers, "How many (3)")
-      ->check(CLI::PositiveNumber)
+      ->check(CLI::Range(1, local_brokers_max))
       ->type_name("N");
   up->add_option("--controllers", options.controllers,
                  "Processes that only vote in the quorum; without it brokers vote")
-      ->check(CLI::PositiveNumber)
+      ->check(CLI::Range(1, local_controllers_max))
       ->type_name("N");
   up->add_option("--zookeeper", options.zookeeper,
                  "Servers of a ZooKeeper ensemble; without --brokers no broker is started")
@@ -70,6 +70,8 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
   up->add_flag("--secure", options.secure,
                "TLS on every port, logins and ACLs; makes certificates and an administrator")
       ->excludes("--zookeeper");
+  up->add_flag("--metrics", options.metrics,
+               "Serve metrics in a secure cluster too. They name its topics, and need no login");
   up->add_flag("--proxy", options.proxy,
                "Pass all connections through a proxy, so that `partition` needs no restart");
   CLI::Option* container = up->add_flag(

@@ -67,7 +67,7 @@ Error failed(std::string_view what, int error) {
 
 Result<Process> start_process(const std::vector<std::string>& command, const std::string& log) {
   const sim::process::Descriptor output(
-      ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
+      ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
   if (!output) return failed(log, errno);
 
   const pid_t pid = TRY(sim::process::start_command({command}, {.output = output.number()}));

@@ -5,12 +5,15 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
+#include <iostream>
+#include <iterator>
 #include <random>
 
 #include "base/text.h"
 #include "broker/config/broker_config.h"
 #include "broker/node/first_users.h"
 #include "cli/node/key_file.h"
+#include "harness/campaign/files.h"
 #include "runtime/asio/real_world.h"
 
 namespace faultline::cli {
@@ -31,6 +34,25 @@ Result<StorageFormat> parse(const FormatOptions& options) {
     storage.voters = raft::VoterSet(
         {{.key = replica_key(options.node_id, storage.directory_id), .endpoint = {}}});
   return storage;
+}
+
+Result<std::vector<Secret>> first_users_of(const FormatOptions& options) {
+  std::vector<Secret> users = options.first_users;
+  if (options.first_users_file.empty()) return users;
+
+  // Another user, as after `runuser`, cannot open the pipe again as /dev/stdin.
+  const Result<std::string> text =
+      options.first_users_file == "-"
+          ? Result<std::string>(std::string(std::istreambuf_iterator<char>(std::cin), {}))
+          : harness::read_whole_input(options.first_users_file);
+  if (!text) return Error(Errc::invalid_argument, "--add-scram-file: " + text.error().detail);
+  for (const std::string_view line : list_items(*text, "\r\n")) {
+    if (!line.empty()) users.emplace_back(std::string(line));
+  }
+  if (users.size() > options.first_users.size()) return users;
+  return Error(
+      Errc::invalid_argument,
+      "--add-scram-file: expected a line such as SCRAM-SHA-256=[name=NAME,password=PASSWORD]");
 }
 
 bool is_formatted(std::string_view path) {
@@ -71,12 +93,12 @@ Uuid sample_uuid() {
 }
 
 Result<> format_directory(const std::string& path, StorageFormat format,
-                          const std::vector<std::string>& first_users) {
+                          const std::vector<Secret>& first_users) {
   const std::unique_ptr<RealWorld> world = TRY(RealWorld::open(
       {.data_directory = path, .trace_level = TraceLevel::error, .trace_file = {}}));
   const auto write = [&](Env& env) -> Result<> {
-    for (const std::string& user : first_users)
-      format.first_users.push_back(TRY(parse_first_user(user, env.secrets)));
+    for (const Secret& user : first_users)
+      format.first_users.push_back(TRY(parse_first_user(user.reveal(), env.secrets)));
     // The lock prevents changes to a directory that a running broker uses.
     const std::unique_ptr<DirectoryLock> lock = TRY(env.disk.lock());
     return format_storage(env, format, std::chrono::milliseconds(BrokerConfig{}.disk_timeout_ms));
@@ -99,6 +121,8 @@ ExitCode format(const FormatOptions& options) {
   if (paths.empty())
     return fail(Error(Errc::invalid_argument, "--data: expected a directory"), ExitCode::usage);
   const std::string first(paths.front());
+  const Result<std::vector<Secret>> users = first_users_of(options);
+  if (!users) return fail(users.error(), ExitCode::usage);
 
   // Refuse to make an initial voter of a node whose metadata directory is missing. It would start
   // without its topics and votes. If it were alone, the logs in the other directories would
@@ -119,7 +143,7 @@ ExitCode format(const FormatOptions& options) {
   if (makes_key) key = sample_key();
   if (!key) return fail(key.error(), ExitCode::usage);
 
-  const Result<> formatted = format_directory(first, *storage, options.first_users);
+  const Result<> formatted = format_directory(first, *storage, *users);
   // If the first directory is already formatted, a disk is being added or replaced.
   if (!formatted && formatted.error() == Errc::already_exists) {
     const Result<int> added = format_further(paths, *storage);
@@ -135,7 +159,7 @@ ExitCode format(const FormatOptions& options) {
   fmt::print("{} is node {} of cluster {}: directory {}, {}\n", first, storage->node_id,
              storage->cluster_id, to_string(storage->directory_id),
              storage->voters.empty() ? "an observer" : "a voter");
-  if (!options.first_users.empty() && storage->voters.empty())
+  if (!users->empty() && storage->voters.empty())
     fmt::print("--add-scram has no effect on an observer: a cluster of one needs --standalone.\n");
   if (makes_key && !options.standalone) {
     fmt::print(

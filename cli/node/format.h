@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/secret.h"
 #include "broker/node/format.h"
 #include "reports/exit_code.h"
 
@@ -20,8 +21,9 @@ struct FormatOptions {
   /// The voters as ID@HOST:PORT:DIRECTORY-ID,... If the list is empty, the node is an observer.
   std::string initial_voters;
   std::string key_file;  // If empty, the directory keeps its existing key, or else gets a new key.
-  bool standalone = false;  // If true, the node is the only voter of a single-node cluster.
-  std::vector<std::string> first_users;  // SCRAM-SHA-256=[name=NAME,password=PASSWORD]
+  bool standalone = false;          // If true, the node is the only voter of a single-node cluster.
+  std::vector<Secret> first_users;  // SCRAM-SHA-256=[name=NAME,password=PASSWORD]
+  std::string first_users_file;     // It has more of those, one on each line. "-" is stdin.
 };
 
 ExitCode format(const FormatOptions& options);
@@ -30,7 +32,7 @@ ExitCode format(const FormatOptions& options);
 /// parse_first_user() takes.
 /// Errors: those of parse_first_user() and format_storage, and errors in accessing the directory.
 Result<> format_directory(const std::string& path, StorageFormat format,
-                          const std::vector<std::string>& first_users = {});
+                          const std::vector<Secret>& first_users = {});
 
 /// Returns a random id for a directory or a cluster.
 Uuid sample_uuid();

@@ -84,10 +84,18 @@ void add_format(CLI::App& app, FormatOptions& options, Command& command) {
       ->type_name("FILE");
   sub->add_flag("--standalone", options.standalone, "The node is a cluster of one")
       ->excludes("--initial-voters");
-  sub->add_option("--add-scram", options.first_users,
-                  "An initial user of the cluster; give the same on each initial voter")
+  const auto take_users = [&options](const std::vector<std::string>& users) {
+    for (const std::string& user : users) options.first_users.emplace_back(user);
+  };
+  sub->add_option_function<std::vector<std::string>>(
+         "--add-scram", take_users,
+         "An initial user of the cluster; give the same on each initial voter. Other users of this "
+         "machine can see it")
       ->type_name("SCRAM-SHA-256=[name=NAME,password=PASSWORD]")
       ->allow_extra_args(false);
+  sub->add_option("--add-scram-file", options.first_users_file,
+                  "Initial users in the same form, one on each line; - is stdin")
+      ->type_name("FILE");
 
   sub->footer(
       "Exit status: 0 done, 1 it is formatted already or the disk failed, 2 bad usage, 5 internal "

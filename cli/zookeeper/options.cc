@@ -84,7 +84,7 @@ void add_znode(CLI::App& app, CommandLine& line) {
     // CLI11 also passes the environment variable to the subcommands that were not called. They
     // share `options`, and would overwrite --auth.
     const auto take_auth = [verb, &options](const std::string& auth) {
-      if (verb->parsed()) options.auth = auth;
+      if (verb->parsed()) options.auth = Secret(auth);
     };
     verb->add_option_function<std::string>("--auth", take_auth, "Credentials of the scheme digest")
         ->type_name("USER:PASSWORD")

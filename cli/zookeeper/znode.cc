@@ -317,7 +317,7 @@ Result<> run_znode_command(const ZnodeOptions& options) {
 
   ClientConfig config{.servers = named->servers,
                       .session_timeout = std::chrono::milliseconds(options.timeout_ms)};
-  if (!options.auth.empty()) config.credentials = {{"digest", options.auth}};
+  if (!options.auth.empty()) config.credentials = {{"digest", options.auth.reveal()}};
 
   const std::unique_ptr<RealWorld> world = TRY(
       RealWorld::open({.data_directory = {}, .trace_level = TraceLevel::error, .trace_file = {}}));

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "base/secret.h"
 #include "reports/exit_code.h"
 
 namespace faultline::cli {
@@ -14,7 +15,7 @@ struct ZnodeOptions {
   Action action = Action::list;
   std::string path = "/";
   std::string servers = "127.0.0.1:2181";
-  std::string auth;
+  Secret auth;  // USER:PASSWORD
   std::int64_t timeout_ms = 10'000;
   bool json = false;
   std::string data;           // The data that `set` or `create` writes.

@@ -176,7 +176,8 @@ class Metrics(unittest.TestCase):
             )
 
     def test_a_secure_cluster_shows_lag_certificates_and_refused_logins(self):
-        with Cluster(3, "offsets.topic.num.partitions=1", options=("--secure",)) as cluster:
+        options = "--secure", "--metrics"
+        with Cluster(3, "offsets.topic.num.partitions=1", options=options) as cluster:
             address, ports = cluster.address, ports_of(cluster).values()
             client, wrong = (
                 pathlib.Path(cluster.directory, "client.properties"),
