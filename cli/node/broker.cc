@@ -113,7 +113,7 @@ Result<BrokerConfig> read_broker_settings(const BrokerOptions& options) {
   for (const std::string& setting : options.settings) {
     const std::size_t equals = setting.find('=');
     if (equals == std::string::npos)
-      return Error(Errc::invalid_argument, "--set: expected KEY=VALUE, got '" + setting + "'");
+      return Error(Errc::invalid_argument, "--set: expected KEY=VALUE, got a setting without '='");
     sources.options.push_back({setting.substr(0, equals), setting.substr(equals + 1), "--set"});
   }
   if (!options.listen.empty()) sources.options.push_back({"listeners", options.listen, "--listen"});
