@@ -115,7 +115,7 @@ class UnderSystemd(unittest.TestCase):
             )
         self.assertEqual(
             self.shell("stat --format '%U:%G %a' /etc/faultline /var/lib/faultline").splitlines(),
-            ["root:faultline 750", "faultline:faultline 750"],
+            ["root:faultline 750", "faultline:faultline 700"],
         )
 
     def test_systemd_finds_no_mistake_in_the_units_and_little_exposure(self):
