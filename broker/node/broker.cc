@@ -333,9 +333,7 @@ controller::ControllerConfig Broker::controller_config() const {
   config.default_unclean_election = config_.topic_defaults.unclean_leader_election_enable;
   config.default_flush_messages = config_.topic_defaults.flush_messages;
 
-  // Older releases do not know the secret, and hand out plain numbers as producer ids. Once the
-  // cluster requires its key, no node runs such a release.
-  if (!config_.trusts_all_peers()) config.producer_id_secret = config_.producer_id_secret;
+  config.producer_id_secret = config_.producer_id_secret;
   config.limits = {.partitions = config_.max_partitions,
                    .partitions_per_broker = config_.max_partitions_per_broker,
                    .config_value_bytes = static_cast<std::size_t>(config_.max_config_value_bytes),

@@ -1,10 +1,9 @@
 #include "cli/admin/stored_settings.h"
 
-#include <fmt/format.h>
-
 #include <string>
 
 #include "broker/config/stored_keys.h"
+#include "cli/common/print_line.h"
 
 namespace faultline::cli {
 
@@ -17,12 +16,13 @@ void print_stored_settings(const ConfigOptions& options, const client::ConfigRes
     takes_effect = takes_effect || why.empty();
     if (why.empty()) continue;
     if (change.value) {
-      fmt::print("stored {}, which has no effect on Faultline's brokers: {}\n", change.name, why);
+      print_line(stdout, "stored {}, which has no effect on Faultline's brokers: {}", change.name,
+                 why);
     } else {
-      fmt::print("unset {}, which has no effect on Faultline's brokers\n", change.name);
+      print_line(stdout, "unset {}, which has no effect on Faultline's brokers", change.name);
     }
   }
-  if (takes_effect) fmt::print("changed {} {}\n", options.kind, options.name);
+  if (takes_effect) print_line(stdout, "changed {} {}", options.kind, options.name);
 }
 
 }  // namespace faultline::cli
