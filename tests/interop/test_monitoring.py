@@ -482,7 +482,7 @@ class Logs(unittest.TestCase):
             faultline(address, "topic", "grow", "t", "2")
             client.alter(TOPIC, "t", ("retention.ms", SET, "1"), validate_only=True)
             client.alter(TOPIC, "t", ("retention.ms", SET, "60000"), ("segment.ms", SET, "70000"))
-            client.alter(BROKER, "1", ("x.password", SET, "secret"))
+            client.alter(BROKER, "1", ("metric.reporters", SET, "secret"))
             client.call(21, 0, "[s[iq]]i", [[["t", [[0, -1]]]], 10_000], "i[s[iqh]]")
             client.reassign("t", [1])
             faultline(address, "user", "set", "bob", "--mechanism=SCRAM-SHA-256", input="secret\n")
@@ -506,7 +506,7 @@ class Logs(unittest.TestCase):
                 ("topics_created", "t retention.ms=60000"),
                 ("partitions_added", "t to 2 partitions"),
                 ("settings_changed", "topic t segment.ms=70000"),
-                ("settings_changed", "broker 1 x.password=(hidden)"),
+                ("settings_changed", "broker 1 metric.reporters=(hidden)"),
                 ("records_deleted", "t-0 before offset 0"),
                 ("partitions_reassigned", "t-0 to 1"),
                 ("users_changed", "bob SCRAM-SHA-256 set"),
