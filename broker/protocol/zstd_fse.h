@@ -31,12 +31,49 @@ inline std::uint32_t low_bits(std::uint64_t word, unsigned count) {
   return static_cast<std::uint32_t>(word & ((std::uint64_t{1} << count) - 1));
 }
 
-/// Returns the number of bits below the highest bit that is set in the last byte, or -1 if there is
-/// no such bit. A bitstream is read backwards from there.
-inline std::int64_t backward_bit_count(Bytes bitstream) {
-  if (bitstream.empty() || bitstream.back() == 0) return -1;
-  return 8 * std::ssize(bitstream) - std::countl_zero(bitstream.back()) - 1;
-}
+/// A bitstream is read backwards, from below the highest bit that is set in its last byte. The
+/// broker calls these functions for each sequence, so they are inlined also in the light build.
+class BackwardBits {
+ public:
+  static constexpr unsigned peeked_bits_min = 57;
+
+  [[gnu::always_inline]] explicit BackwardBits(Bytes bytes)
+      : data_(bytes.data()), first_word_(bits_from(bytes, 0)) {
+    if (!bytes.empty() && bytes.back() != 0)
+      left_ = 8 * std::ssize(bytes) - std::countl_zero(bytes.back()) - 1;
+  }
+
+  /// Is negative if too many bits were skipped, or if the stream has no last bit.
+  [[gnu::always_inline]] std::int64_t left() const { return left_; }
+  [[gnu::always_inline]] void skip(unsigned count) { left_ -= count; }
+
+  /// Returns the next bits at the top of a word. Those beyond the stream are 0.
+  [[gnu::always_inline]] std::uint64_t peek() const {
+    if (left_ < peeked_bits_min) [[unlikely]]
+      return left_ > 0 ? first_word_ << (64 - left_) : 0;
+    std::uint64_t word = 0;
+    std::memcpy(&word, data_ + ((left_ + 7) >> 3) - sizeof word, sizeof word);
+    return word << (-left_ & 7);
+  }
+
+  /// Removes and returns up to 32 bits from the top of a word of peek().
+  [[gnu::always_inline]] static std::uint32_t pop(std::uint64_t& word, unsigned count) {
+    const std::uint64_t top = word >> 32 << count >> 32;
+    word <<= count;
+    return static_cast<std::uint32_t>(top);
+  }
+
+  [[gnu::always_inline]] std::uint32_t take(int count) {
+    std::uint64_t word = peek();
+    left_ -= count;
+    return pop(word, static_cast<unsigned>(count));
+  }
+
+ private:
+  const std::uint8_t* data_;
+  std::uint64_t first_word_;
+  std::int64_t left_ = -1;
+};
 
 inline constexpr std::size_t fse_symbols_max = 53;
 

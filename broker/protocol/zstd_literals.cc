@@ -19,92 +19,65 @@ bool count_compressed_weights(Bytes bytes, WeightCounts& counts) {
   FseTable table;
   if (!read_fse_table(bytes, {0, no_extra_bits, 6}, table)) return false;
 
-  std::int64_t position = backward_bit_count(bytes);
-  const auto state_after = [&](unsigned base, unsigned bits) {
-    position -= bits;
-    const auto from = static_cast<std::size_t>(std::max<std::int64_t>(position, 0));
-    return table.states[base + low_bits(bits_from(bytes, from), bits)];
-  };
-  FseState current = state_after(0, static_cast<unsigned>(table.accuracy_log));
-  FseState other = state_after(0, static_cast<unsigned>(table.accuracy_log));
-  if (position < 0) return false;
+  BackwardBits bits(bytes);
+  FseState current = table.states[bits.take(table.accuracy_log)];
+  FseState other = table.states[bits.take(table.accuracy_log)];
+  if (bits.left() < 0) return false;
 
-  for (std::size_t weights = 2; position >= 0; ++weights) {
+  for (std::size_t weights = 2; bits.left() >= 0; ++weights) {
     if (weights > weights_max) return false;
     ++counts[current.base];
-    current = state_after(current.next_base, current.next_bits);
-    std::swap(current, other);
+    const FseState next = table.states[current.next_base + bits.take(current.next_bits)];
+    current = other;
+    other = next;
   }
   ++counts[current.base];
   return true;
 }
 
-/// One of the bitstreams of a section, and the number of codes that it must still have.
-struct HuffmanStream {
-  Bytes bytes;
-  std::int64_t position = 0;
-  std::size_t codes = 0;
-};
-
-/// Skips most codes of the streams. A code's position depends on the code before it, so the
-/// processor is faster with all four at once.
-void skip_most_codes(std::array<HuffmanStream, 4>& streams, const HuffmanLengths& lengths) {
-  constexpr unsigned codes_per_word = 5;
-  constexpr unsigned word_bits = codes_per_word * huffman_bits_max;
-  for (;;) {
-    std::size_t rounds = SIZE_MAX;
-    for (const HuffmanStream& stream : streams) {
-      const auto bits = static_cast<std::size_t>(std::max<std::int64_t>(stream.position, 0));
-      rounds = std::min({rounds, bits / word_bits, stream.codes / codes_per_word});
-    }
-    if (rounds == 0) return;
-
-    for (HuffmanStream& stream : streams) stream.codes -= rounds * codes_per_word;
-    for (; rounds > 0; --rounds) {
-      for (HuffmanStream& stream : streams) {
-        const auto from = static_cast<std::size_t>(stream.position - word_bits);
-        std::uint64_t word = bits_from(stream.bytes, from) << (64 - word_bits);
-        unsigned used = 0;
-        for (unsigned i = 0; i < codes_per_word; ++i) {
-          const unsigned length = lengths[word >> (64 - huffman_bits_max)];
-          word <<= length;
-          used += length;
-        }
-        stream.position -= used;
-      }
-    }
-  }
+/// Returns the total length of the codes at the top of `word`.
+template <unsigned count>
+[[gnu::always_inline]] inline unsigned bits_of_codes(std::uint64_t word,
+                                                     const std::uint8_t* lengths) {
+  static_assert(count * huffman_bits_max <= BackwardBits::peeked_bits_min);
+  const unsigned length = lengths[word >> (64 - huffman_bits_max)];
+  if constexpr (count > 1) return length + bits_of_codes<count - 1>(word << length, lengths);
+  return length;
 }
 
-bool ends_after_its_codes(HuffmanStream stream, const HuffmanLengths& lengths) {
-  for (; stream.codes > 0 && stream.position > 0; --stream.codes) {
-    const std::int64_t from = stream.position - huffman_bits_max;
-    const std::uint64_t word = from >= 0 ? bits_from(stream.bytes, static_cast<std::size_t>(from))
-                                         : bits_from(stream.bytes, 0) << -from;
-    stream.position -= lengths[low_bits(word, huffman_bits_max)];
-  }
-  return stream.codes == 0 && stream.position == 0;
+bool ends_after_codes(BackwardBits bits, std::size_t codes, const std::uint8_t* lengths) {
+  for (; codes > 0; --codes) bits.skip(bits_of_codes<1>(bits.peek(), lengths));
+  return bits.left() == 0;
 }
 
-bool are_four_whole_streams(Bytes section, std::size_t codes, const HuffmanLengths& lengths) {
+bool are_four_whole_streams(Bytes section, std::size_t codes, const std::uint8_t* lengths) {
   constexpr std::size_t jump_table_bytes = 6;
+  const std::uint64_t sizes = bits_from(section, 0);
+  const std::size_t second_at = jump_table_bytes + low_bits(sizes, 16);
+  const std::size_t third_at = second_at + low_bits(sizes >> 16, 16);
+  const std::size_t fourth_at = third_at + low_bits(sizes >> 32, 16);
   const std::size_t quarter = (codes + 3) / 4;
-  if (section.size() < jump_table_bytes || 3 * quarter > codes) return false;
+  if (fourth_at > section.size() || 3 * quarter > codes) return false;
+  BackwardBits first(section.first(second_at).subspan(jump_table_bytes));
+  BackwardBits second(section.first(third_at).subspan(second_at));
+  BackwardBits third(section.first(fourth_at).subspan(third_at));
+  BackwardBits fourth(section.subspan(fourth_at));
 
-  std::array<HuffmanStream, 4> streams;
-  Bytes rest = section.subspan(jump_table_bytes);
-  for (std::size_t i = 0; i < streams.size(); ++i) {
-    const bool is_last = i + 1 == streams.size();
-    const std::size_t size = is_last ? rest.size() : low_bits(bits_from(section, 16 * i), 16);
-    if (size > rest.size()) return false;
-    streams[i] = {rest, backward_bit_count(rest.first(size)),
-                  is_last ? codes - i * quarter : quarter};
-    rest = rest.subspan(size);
+  // A code's position depends on the code before it, so the processor is faster with all four
+  // streams at once.
+  constexpr unsigned step = 5;
+  const std::size_t fourth_codes = codes - 3 * quarter;
+  std::size_t done = 0;
+  for (; done + step <= fourth_codes; done += step) {
+    first.skip(bits_of_codes<step>(first.peek(), lengths));
+    second.skip(bits_of_codes<step>(second.peek(), lengths));
+    third.skip(bits_of_codes<step>(third.peek(), lengths));
+    fourth.skip(bits_of_codes<step>(fourth.peek(), lengths));
   }
-
-  skip_most_codes(streams, lengths);
-  return std::ranges::all_of(
-      streams, [&](const HuffmanStream& stream) { return ends_after_its_codes(stream, lengths); });
+  return ends_after_codes(first, quarter - done, lengths) &&
+         ends_after_codes(second, quarter - done, lengths) &&
+         ends_after_codes(third, quarter - done, lengths) &&
+         ends_after_codes(fourth, fourth_codes - done, lengths);
 }
 
 }  // namespace
@@ -165,7 +138,7 @@ std::optional<std::size_t> ZstdLiterals::take(Bytes& block) {
 
   // libzstd checks a single stream itself.
   if (!is_coded || format == 0) return size;
-  if (!has_tree_ || !are_four_whole_streams(section, size, lengths_)) return std::nullopt;
+  if (!has_tree_ || !are_four_whole_streams(section, size, lengths_.data())) return std::nullopt;
   return size;
 }
 

@@ -1,6 +1,5 @@
 #include "broker/protocol/zstd_sequences.h"
 
-#include <algorithm>
 #include <span>
 
 namespace faultline::protocol {
@@ -71,52 +70,48 @@ std::optional<std::uint64_t> ZstdSequences::match_bytes(Bytes section) {
 }
 
 std::optional<std::uint64_t> ZstdSequences::decode(Bytes bitstream, std::size_t count) {
-  const auto& [literals_table, offset_table, match_table] = tables_;
-  std::int64_t position = backward_bit_count(bitstream);
-  // Past the beginning it returns arbitrary bits, and `position` stays negative.
-  const auto take = [&](unsigned bits) {
-    position -= bits;
-    return bits_from(bitstream, static_cast<std::size_t>(std::max<std::int64_t>(position, 0)));
-  };
-  const auto first_state = [&](const FseTable& table) {
-    const auto bits = static_cast<unsigned>(table.accuracy_log);
-    return table.states[low_bits(take(bits), bits)];
-  };
+  // The next states take up to 9, 9 and 8 bits.
+  constexpr unsigned extra_bits_in_one_word = BackwardBits::peeked_bits_min - 26;
+  const FseState* const literals_states = tables_[0].states.data();
+  const FseState* const offset_states = tables_[1].states.data();
+  const FseState* const match_states = tables_[2].states.data();
 
-  FseState literals = first_state(literals_table);
-  FseState offset = first_state(offset_table);
-  FseState match = first_state(match_table);
+  BackwardBits bits(bitstream);
+  const FseState* literals = literals_states + bits.take(tables_[0].accuracy_log);
+  const FseState* offset = offset_states + bits.take(tables_[1].accuracy_log);
+  const FseState* match = match_states + bits.take(tables_[2].accuracy_log);
   auto [newest, second, third] = repeat_offsets_;
   std::uint64_t total = 0;
   for (;;) {
-    const std::uint64_t values = take(offset.extra_bits + match.extra_bits);
-    total += match.base + low_bits(values, match.extra_bits);
-    const std::uint32_t code =
-        offset.base + low_bits(values >> match.extra_bits, offset.extra_bits);
+    std::uint64_t word = bits.peek();
+    const std::uint32_t code = offset->base + BackwardBits::pop(word, offset->extra_bits);
+    total += match->base + BackwardBits::pop(word, match->extra_bits);
+    const unsigned extra_bits = offset->extra_bits + match->extra_bits + literals->extra_bits;
+    bits.skip(extra_bits);
 
-    // The codes 1 to 3 repeat an offset. Without literals, each has the meaning of the next.
-    const std::uint32_t repeat = code + std::uint32_t{literals.base == 0};
-    const std::array<std::uint32_t, 6> choices{0, newest, second, third, newest - 1, code - 3};
-    const std::uint32_t choice = code > 3 ? 5 : repeat;
+    // The codes 1 to 3 repeat an offset. Without literals, each has the meaning of the next. A
+    // table is faster than branches, which the processor could not predict.
+    const std::uint32_t choices[] = {0, newest, second, third, newest - 1, code - 3, code - 3};
+    const std::uint32_t choice = (code > 3 ? 5 : code) + std::uint32_t{literals->base == 0};
     third = choice > 2 ? second : third;
     second = choice > 1 ? newest : second;
     newest = choices[choice];
-    if (newest == 0 || newest > window_bytes_) return std::nullopt;
+    if (newest == 0 || newest > window_bytes_) [[unlikely]]
+      return std::nullopt;
     if (--count == 0) break;
 
-    const std::uint64_t next =
-        take(literals.extra_bits + literals.next_bits + match.next_bits + offset.next_bits);
-    literals =
-        literals_table
-            .states[literals.next_base +
-                    low_bits(next >> (offset.next_bits + match.next_bits), literals.next_bits)];
-    match =
-        match_table.states[match.next_base + low_bits(next >> offset.next_bits, match.next_bits)];
-    offset = offset_table.states[offset.next_base + low_bits(next, offset.next_bits)];
+    word <<= literals->extra_bits;
+    if (extra_bits > extra_bits_in_one_word) [[unlikely]]
+      word = bits.peek();
+    bits.skip(literals->next_bits + match->next_bits + offset->next_bits);
+    literals = literals_states + literals->next_base + BackwardBits::pop(word, literals->next_bits);
+    match = match_states + match->next_base + BackwardBits::pop(word, match->next_bits);
+    offset = offset_states + offset->next_base + BackwardBits::pop(word, offset->next_bits);
   }
 
   repeat_offsets_ = {newest, second, third};
-  return position == literals.extra_bits ? std::optional(total) : std::nullopt;
+  if (bits.left() != 0) return std::nullopt;
+  return total;
 }
 
 }  // namespace faultline::protocol

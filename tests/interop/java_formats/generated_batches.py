@@ -20,7 +20,8 @@ class Case(NamedTuple):
 
     @property
     def batch(self):
-        head = CODECS.index(self.codec), self.count - 1, 1000, 1000, -1, -1, -1, self.count
+        last = self.count - 1
+        head = CODECS.index(self.codec), last, 1000, 1000 + last, -1, -1, -1, self.count
         checked = struct.pack(">hiqqqhii", *head) + self.body
         return bytes(8) + sized(struct.pack(">ibI", -1, 2, crc32c(checked)) + checked)
 
