@@ -17,14 +17,15 @@ topic = [{ name = "orders" }]
 producer = [{ name = "writer" }]
 """
 FAILS = PASSES + 'property = [{ command = "echo violated" }]'
+# Without idempotence it writes its records twice after a lost response.
 IN_REAL_TIME = """
-duration = "1s"
-cluster.brokers = 1
+duration = "3s"
 topic = [{ name = "out" }]
-property = [{ command = "echo violated" }]
+fault = [{ at = "0s", kind = "lost_response", node = "actor", when = "after Produce" }]
 [[program]]
-command = ["sh", "-c", "seq 3 | kcat -P -b $KAFKA_BOOTSTRAP_SERVERS -t out; echo the last words"]
+command = ["sh", "-c", "echo some words; seq 3 | kcat -P -b $KAFKA_BOOTSTRAP_SERVERS -t out -p 0"]
 writes = ["out"]
+guarantee = "exactly-once"
 real_time = true
 settle = "1s"
 """
@@ -106,4 +107,4 @@ def test_a_failure_in_real_time_is_kept(folder):
     for name in "s-seed-1", "s-seed-1-run-2":
         report = faultline("run", "s.toml", "--json", status=1).json["failure"]["report"]
         assert report == f"run-report/{name}/report.html"
-        assert "the last words" in (folder / "run-report" / name / "logs/app-0.log").read_text()
+        assert "some words" in (folder / "run-report" / name / "logs/app-0.log").read_text()

@@ -265,7 +265,7 @@ def scenarios_and_reports(session):
         run("run", session.write("own.toml", OWN_BROKER), *checked, world, "--out=out", status=1)
     run("check", "h.jsonl", "--model=set", "--out=checked")
     run("convert", "h.jsonl", "--to=edn", "--about=set")
-    for words in "known-bugs --list", "doctor", "help", "reference manual man":
+    for words in "known-bugs --list", "doctor", "help", "reference manual .":
         run(*words.split())
     for name in "settings", "system-calls", "schema":
         run("reference", name)
