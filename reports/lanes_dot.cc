@@ -7,7 +7,7 @@
 #include <span>
 #include <vector>
 
-#include "reports/dot_text.h"
+#include "base/names/printable.h"
 
 namespace faultline::reports {
 
@@ -40,7 +40,7 @@ class Lanes {
     text_ =
         "digraph lanes {\n  layout=neato; splines=false; node [shape=box fontname=\"Helvetica\" "
         "fontsize=9];\n";
-    text_ += fmt::format("  label=\"{}\"; labelloc=t; fontname=\"Helvetica\";\n", escaped(label));
+    text_ += fmt::format("  label=\"{}\"; labelloc=t; fontname=\"Helvetica\";\n", quotable(label));
     for (const auto& [process, lane] : lanes_) draw_lane(process, lane);
     for (const WitnessOperation& operation : shown_) draw(operation);
     return text_ + "}\n";
@@ -79,13 +79,16 @@ class Lanes {
     const double width = end - begin;
 
     const auto letters = static_cast<std::size_t>(width / letter_width);
-    std::string label = operation.text.size() <= letters * 2
-                            ? operation.text
-                            : operation.text.substr(0, letters * 2) + " ...";
-    if (label.size() > letters && letters > 0) label.insert(letters, "\n");
-    std::string shown;
-    for (const char c : label)
-      shown += c == '\n' ? std::string("\\n") : escaped(std::string_view(&c, 1));
+    const std::string label = operation.text.size() <= letters * 2
+                                  ? operation.text
+                                  : operation.text.substr(0, letters * 2) + " ...";
+    std::string shown = quotable(label);
+    if (label.size() > letters && letters > 0) {
+      // The line breaks between two characters, and not inside one.
+      std::size_t split = letters;
+      while (split > 0 && (static_cast<unsigned char>(label[split]) & 0xc0U) == 0x80) --split;
+      shown = quotable(label.substr(0, split)) + "\\n" + quotable(label.substr(split));
+    }
 
     const char* unordered_note = operation.stuck ? "\\nno position" : "";
     const std::string location =

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "reports/dot_text.h"
+#include "base/names/printable.h"
 #include "reports/finding.h"
 #include "reports/grid.h"
 
@@ -30,7 +30,7 @@ std::string wrapped(std::string_view text, std::size_t width, std::size_t lines_
       count = blank == std::string_view::npos || blank == 0 ? width : blank;
     }
     const bool left_out = lines == lines_max && count < text.size();
-    result += escaped(text.substr(0, count)) + (left_out ? " ..." : "");
+    result += quotable(text.substr(0, count)) + (left_out ? " ..." : "");
     text.remove_prefix(count);
     while (text.starts_with(' ')) text.remove_prefix(1);
     if (lines == lines_max) break;

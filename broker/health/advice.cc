@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 
+#include "base/names/printable.h"
 #include "broker/config/container_key.h"
 #include "broker/health/tls_stores.h"
 #include "quorum/raft/identity.h"
@@ -118,7 +119,8 @@ void add_strays(const Observation& seen, std::vector<Advice>& all) {
                        "read; the largest is {}",
                        broker, strays.count, strays.count == 1 ? "" : "s", strays.bytes,
                        strays.log_dir, strays.largest),
-           fmt::format("on that machine, run `faultline stray list --data {}`", strays.log_dir),
+           fmt::format("on that machine, run `faultline stray list --data {}`",
+                       shell_word(strays.log_dir)),
            {}});
     }
   }

@@ -1,5 +1,7 @@
 #include "broker/replica/limit_refusals.h"
 
+#include "base/names/printable.h"
+
 namespace faultline {
 namespace {
 
@@ -16,7 +18,7 @@ void LimitRefusals::note(Env& env, std::string_view limit, std::string_view subj
 
   refusals.quiet_until = after(env.clock.now(), pause_between_lines);
   env.trace.emit(limit_write_refused, {{"limit", limit},
-                                       {"for", subject.substr(0, subject_bytes_max)},
+                                       {"for", truncated_name(subject, subject_bytes_max)},
                                        {"refusals", refusals.count}});
 }
 

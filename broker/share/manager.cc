@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/names/printable.h"
 #include "broker/replica/replicas.h"
 
 namespace faultline::share {
@@ -86,7 +87,7 @@ std::vector<protocol::StoppedQueue> Manager::stopped_queues() const {
       std::string why = one->why_stopped();
       if (why.empty()) continue;
       const TopicPartition& partition = one->partition().topic_partition();
-      stopped.push_back({std::string(name.substr(0, group_bytes_max)), partition.topic,
+      stopped.push_back({truncated_name(name, group_bytes_max), partition.topic,
                          partition.partition, std::move(why)});
       if (stopped.size() == queues_max) return stopped;
     }

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "base/names/printable.h"
 #include "checkers/isolation/versions.h"
 
 namespace faultline::transactions {
@@ -28,15 +29,6 @@ std::string short_name(std::size_t step) { return "T" + std::to_string(step + 1)
 std::string transaction_text(const TransactionHistory& history, std::uint32_t transaction) {
   return transaction == initial_state ? std::string("the initial state")
                                       : describe(history, transaction);
-}
-
-std::string dot_text(std::string_view text) {
-  std::string result;
-  for (const char c : text) {
-    if (c == '"' || c == '\\') result += '\\';
-    result += c == '\n' ? ' ' : c;
-  }
-  return result;
 }
 
 template <class Visit>
@@ -172,7 +164,7 @@ std::string cycle_json(const TransactionHistory& history, const Cycle& cycle) {
 std::string cycle_dot(const TransactionHistory& history, const Cycle& cycle,
                       std::uint32_t transactions_max) {
   std::string text =
-      "digraph cycle {\n  label=\"" + dot_text(cycle.anomaly) + "\";\n  node [shape=box];\n";
+      "digraph cycle {\n  label=\"" + quotable(cycle.anomaly) + "\";\n  node [shape=box];\n";
   const std::size_t most = std::max<std::size_t>(transactions_max, 4);
   const Shown shown = shown_of(cycle.steps.size(), most);
   const auto node = [&](std::size_t i) {
@@ -181,7 +173,7 @@ std::string cycle_dot(const TransactionHistory& history, const Cycle& cycle,
 
   for_each_shown(cycle, most, [&](std::size_t i) {
     text += "  " + short_name(i) + " [label=\"" + short_name(i) + ": " +
-            dot_text(transaction_text(history, cycle.steps[i].transaction)) + "\"];\n";
+            quotable(transaction_text(history, cycle.steps[i].transaction)) + "\"];\n";
   });
   if (shown.head != shown.tail) {
     text +=
@@ -192,7 +184,7 @@ std::string cycle_dot(const TransactionHistory& history, const Cycle& cycle,
     const CycleStep& step = cycle.steps[i];
     const std::size_t next = i + 1 == cycle.steps.size() ? 0 : i + 1;
     text += "  " + short_name(i) + " -> " + node(next) + " [label=\"" +
-            std::string(to_string(step.dependency)) + "\", tooltip=\"" + dot_text(step.text) +
+            std::string(to_string(step.dependency)) + "\", tooltip=\"" + quotable(step.text) +
             "\"];\n";
   });
   if (shown.head != shown.tail) text += "  gap -> " + short_name(shown.tail) + " [style=dashed];\n";

@@ -9,6 +9,7 @@
 #include "broker/health/advice.h"
 #include "broker/health/diagnosis.h"
 #include "broker/health/left_out.h"
+#include "cli/common/print_line.h"
 #include "reports/json_text.h"
 #include "zookeeper/health/ensemble_health.h"
 
@@ -55,9 +56,10 @@ void print_entry(std::string_view label, const std::string& what, std::vector<st
     names.back() += fmt::format(" and {} more", more);
   }
 
-  fmt::print("\n{:<9} {}\n", label, what);
-  if (!names.empty()) fmt::print("{:<9} {}\n", "", fmt::join(names, ", "));
-  fmt::print("{:<9} {}\n", "  fix:", fix);
+  fmt::print("\n");
+  print_line(stdout, "{:<9} {}", label, what);
+  if (!names.empty()) print_line(stdout, "{:<9} {}", "", fmt::join(names, ", "));
+  print_line(stdout, "{:<9} {}", "  fix:", fix);
 }
 
 void print_health(const HealthReport& report) {
@@ -73,7 +75,7 @@ void print_health(const HealthReport& report) {
     print_entry("advice", advice.what, advice.topics, advice.fix);
   if (!report.not_checked.empty()) fmt::print("\n");
   for (const auto& [check, why] : report.not_checked)
-    fmt::print("not checked: {} ({})\n", check, why);
+    print_line(stdout, "not checked: {} ({})", check, why);
 }
 
 void print_health_json(const HealthReport& report) {
@@ -104,14 +106,15 @@ std::vector<reports::TestCase> health_cases(const HealthOptions& options,
   std::vector<reports::TestCase> cases;
   for (const health::Problem& problem : report.problems)
     cases.push_back({std::string(problem.id), "", Status::failure, std::string(problem.id),
-                     problem.what, problem.fix});
+                     printable(problem.what), printable(problem.fix)});
   if (cases.empty()) cases.push_back({.name = "problems"});
 
   const Status advice_status = options.is_strict ? Status::failure : Status::affected;
   for (const health::Advice& advice : report.advice) {
-    const std::string details = fmt::format("{}\n{}", fmt::join(advice.topics, ", "), advice.fix);
-    cases.push_back(
-        {std::string(advice.id), "", advice_status, std::string(advice.id), advice.what, details});
+    const std::string details =
+        fmt::format("{}\n{}", fmt::join(advice.topics, ", "), printable(advice.fix));
+    cases.push_back({std::string(advice.id), "", advice_status, std::string(advice.id),
+                     printable(advice.what), details});
   }
   return cases;
 }
@@ -125,9 +128,9 @@ ExitCode conclude_health(const HealthOptions& options, const HealthReport& repor
 
 ExitCode health_is_unknown(const HealthOptions& options, const std::string& why) {
   fmt::print("{}\n", options.json ? reports::json_text({{"status", "unknown"}, {"error", why}}, 2)
-                                  : "unknown: " + why);
+                                  : "unknown: " + printable(why));
   const reports::TestCase only{
-      .name = "problems", .status = reports::TestCase::Status::error, .message = why};
+      .name = "problems", .status = reports::TestCase::Status::error, .message = printable(why)};
   return tell_ci(options.ci, "health", std::span(&only, 1), 0, ExitCode::no_verdict);
 }
 

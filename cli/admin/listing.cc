@@ -16,10 +16,8 @@ using nlohmann::ordered_json;
 
 std::string cell_text(const ordered_json& cell) {
   if (cell.empty() || (cell.is_string() && cell.get_ref<const std::string&>().empty())) return "-";
-  if (cell.is_primitive()) {
-    const std::string text = reports::json_text(cell, 2);
-    return cell.is_string() ? text.substr(1, text.size() - 2) : text;
-  }
+  if (cell.is_string()) return cell.get<std::string>();
+  if (cell.is_primitive()) return reports::json_text(cell);
   std::vector<std::string> parts;
   for (const auto& item : cell.items()) {
     parts.push_back((cell.is_object() ? cell_text(item.key()) + ":" : "") +

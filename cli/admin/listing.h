@@ -1,9 +1,8 @@
 // Listing: rows that are put together once, and printed as a table for people or as JSON for
 // programs.
 //
-// Clients choose strings such as group ids and client ids. A table escapes their control
-// characters, so that they cannot control the operator's terminal. Both tables and JSON replace
-// invalid UTF-8.
+// Clients choose strings such as group ids and client ids. Table and reports::json_text() escape
+// them, so that they cannot control the operator's terminal.
 #pragma once
 
 #include <nlohmann/json.hpp>

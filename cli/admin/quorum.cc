@@ -7,6 +7,7 @@
 
 #include "broker/admin/membership.h"
 #include "cli/admin/admin_command.h"
+#include "cli/common/print_line.h"
 #include "cli/common/table.h"
 #include "reports/json_text.h"
 
@@ -116,7 +117,7 @@ ClientResult<ExitCode> describe(const QuorumOptions& options, const Administrati
 
 ClientResult<ExitCode> print_registered_brokers(const Administration& cluster) {
   const ClusterDescription described = TRY(cluster.admin.describe_cluster(cluster.deadline()));
-  fmt::print("cluster {}\n", described.cluster_id);
+  print_line(stdout, "cluster {}", described.cluster_id);
   Table table({"BROKER", "STATE", "ADDRESS", "RACK"});
   for (const auto& [id, broker] : described.brokers)
     table.add({std::to_string(id), broker.is_fenced ? "fenced" : "active",

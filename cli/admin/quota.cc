@@ -9,6 +9,7 @@
 #include "broker/config/value_text.h"
 #include "cli/admin/admin_command.h"
 #include "cli/admin/listing.h"
+#include "cli/common/print_line.h"
 
 namespace faultline::cli {
 namespace {
@@ -48,11 +49,16 @@ Result<protocol::AlterClientQuotasRequest::Entry> parse_quota_changes(const Quot
 }
 
 /// Returns the table cell for an entity name. The default entity is shown as "<default>", as in
-/// Kafka's tools.
+/// Kafka's tools. A name that looks the same gets another pair of angle brackets.
 nlohmann::ordered_json quota_name_cell(const QuotaEntityParts& entity, std::string_view type) {
   const auto part = std::ranges::find(entity, type, &protocol::QuotaEntityPart::entity_type);
   if (part == entity.end()) return nullptr;
-  return part->entity_name.value_or("<default>");
+  if (!part->entity_name) return "<default>";
+
+  std::string_view core = *part->entity_name;
+  while (core != "<default>" && core.starts_with('<') && core.ends_with('>'))
+    core = core.substr(1, core.size() - 2);
+  return core == "<default>" ? "<" + *part->entity_name + ">" : *part->entity_name;
 }
 
 nlohmann::ordered_json quota_value_cell(double value) {
@@ -88,8 +94,8 @@ ExitCode quota_command(const QuotaOptions& options) {
         }
         TRY(admin.alter(TRY(parse_quota_changes(options)), cluster.deadline()));
         for (const std::string& text : options.quotas)
-          fmt::print("{} {}\n", options.action == QuotaOptions::Action::set ? "set" : "removed",
-                     text);
+          print_line(stdout, "{} {}",
+                     options.action == QuotaOptions::Action::set ? "set" : "removed", text);
         return ExitCode::ok;
       });
 }

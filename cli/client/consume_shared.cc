@@ -9,6 +9,7 @@
 #include "broker/client/admin/admin_groups.h"
 #include "broker/client/consumer/share_consumer.h"
 #include "cli/client/interruptible.h"
+#include "cli/common/print_line.h"
 
 namespace faultline::cli {
 namespace {
@@ -106,10 +107,10 @@ class SharedSource {
         missing[partition] = std::min(lookups.position(partition).value_or(0), end);
     }
     if (missing.size() < ends.size())
-      fmt::print(stderr,
+      print_line(stderr,
                  "--from does not move the start offsets that {0} has; for that, use `faultline "
-                 "group reset-offsets {0}`\n",
-                 group_);
+                 "group reset-offsets {1}`",
+                 group_, shell_word(group_));
     if (missing.empty()) return {};
     ClientResult<> set = GroupAdmin(admin_).set_share_offsets(group_, missing, deadline());
     if (set || set.error().code != protocol::ErrorCode::non_empty_group) return set;

@@ -5,11 +5,18 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/names/printable.h"
 
 namespace faultline::cli {
 
 void Table::add(std::vector<std::string> cells) {
   ENSURE(cells.size() == rows_.front().size());
+  for (std::string& cell : cells) {
+    cell = printable(cell);
+    // The padding would hide a blank at either end.
+    if (cell.ends_with(' ')) cell.replace(cell.size() - 1, 1, "\\x20");
+    if (cell.starts_with(' ')) cell.replace(0, 1, "\\x20");
+  }
   rows_.push_back(std::move(cells));
 }
 

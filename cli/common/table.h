@@ -11,7 +11,8 @@ class Table {
  public:
   explicit Table(std::vector<std::string> heads) : rows_{std::move(heads)} {}
 
-  /// Adds a row. Requires: there is one cell per column.
+  /// Adds a row, and escapes its cells (base/names/printable.h). Requires: there is one cell per
+  /// column.
   void add(std::vector<std::string> cells);
   /// Prints the table to stdout.
   void print() const;

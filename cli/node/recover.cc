@@ -9,7 +9,7 @@
 #include <iostream>
 #include <nlohmann/json.hpp>
 
-#include "base/shell_quote.h"
+#include "base/names/printable.h"
 #include "broker/node/data_directory.h"
 #include "broker/node/format.h"
 #include "quorum/node/recovery.h"
@@ -126,7 +126,7 @@ Result<ExitCode> recover_directory(const RecoverOptions& options, Env& env) {
     fmt::print(
         "\nNothing was changed. To recover without the question:\nfaultline recover --data {} "
         "--yes\n",
-        shell_quote(options.data));
+        shell_word(options.data));
   }
   return confirmed ? ExitCode::ok : ExitCode::failed;
 }

@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "base/shell_quote.h"
+#include "base/names/printable.h"
 #include "base/text.h"
 #include "broker/config/broker_config.h"
 #include "broker/config/data_directories.h"
@@ -108,13 +108,13 @@ void list_damage(const SalvageOptions& options, const DamageReports& logs) {
   for (const LogDamageReport& log : logs) {
     print_damage(log);
     print_copies(options.data, log.name);
-    names += " " + shell_quote(log_name(log));
+    names += " " + shell_word(log_name(log));
   }
   fmt::print(
       "\nIf another replica has these records, start both brokers instead: the log is repaired "
       "from it.\n"
       "To give them up and keep all others:\nfaultline salvage --data {} --give-up{}\n",
-      shell_quote(options.data), names);
+      shell_word(options.data), names);
 }
 
 Result<> give_up(const SalvageOptions& options, PartitionDirectories& directories,

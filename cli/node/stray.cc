@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "base/shell_quote.h"
+#include "base/names/printable.h"
 #include "base/text.h"
 #include "broker/log/recovery/log_files.h"
 #include "broker/protocol/record.h"
@@ -113,7 +113,7 @@ Result<> list_strays(Env& env, const StrayOptions& options, const std::vector<Fo
         "\nBefore you run `faultline stray remove`, see in docs/broker/stray-logs.md how to get "
         "the "
         "records back.\nTo read one:\nfaultline stray print --data {} {}\n",
-        shell_quote(options.data), shell_quote(strays.back().whole_path()));
+        shell_word(options.data), shell_word(strays.back().whole_path()));
   }
   return {};
 }

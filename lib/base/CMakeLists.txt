@@ -1,1 +1,1 @@
-faultline_component(base LIBS fmt::fmt PRIVATE_LIBS PkgConfig::isal re2::re2)
+faultline_component(base SUBFOLDERS . names LIBS fmt::fmt PRIVATE_LIBS PkgConfig::isal re2::re2)

@@ -3,7 +3,7 @@
 #include <array>
 #include <charconv>
 
-#include "base/utf8.h"
+#include "base/names/printable.h"
 
 namespace faultline::monitor {
 
@@ -11,23 +11,7 @@ Labels Labels::with(std::string_view name, std::string_view value) const {
   Labels more = *this;
   std::string& text = more.text_;
   text.append(text.empty() ? "" : ",").append(name).append("=\"");
-
-  while (!value.empty()) {
-    const std::size_t bytes = utf8_character_bytes(value);
-    const auto first = static_cast<unsigned char>(value.front());
-    if (first == '\n') {
-      text += "\\n";
-    } else if (bytes == 0 || first < ' ') {
-      constexpr std::string_view digits = "0123456789abcdef";
-      text.append("\\\\x").append(1, digits[first / 16]).append(1, digits[first % 16]);
-    } else {
-      if (first == '"' || first == '\\') text += '\\';
-      text += value.substr(0, bytes);
-    }
-    value.remove_prefix(bytes == 0 ? 1 : bytes);
-  }
-
-  text += '"';
+  text.append(quotable(value)).append("\"");
   return more;
 }
 

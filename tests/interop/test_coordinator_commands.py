@@ -93,11 +93,11 @@ class GroupCommands(WithBroker):
         self.run_command("group reset-offsets \udcff --topic orders --to-latest --execute")
         self.assertEqual(
             [group["group"] for group in self.run_command("group list --state empty --json")],
-            ["g", "\ufffd"],
+            ["g", "\ufffdff"],
         )
         self.assertEqual(
             cells(self.run_command("group list --state Stable"))[1:],
-            [[r"\u001b[2J", "classic", "consumer", "Stable", "1"]],
+            [[r"\x1b[2J", "classic", "consumer", "Stable", "1"]],
         )
         self.run_command("group list --state asleep", USAGE)
 

@@ -1,5 +1,7 @@
 #include "zookeeper/server/admin_log.h"
 
+#include "base/names/printable.h"
+
 namespace faultline::zookeeper {
 namespace {
 
@@ -10,8 +12,7 @@ constexpr std::size_t logged_text_bytes_max = 750;  // The log cuts a field at 8
 constexpr std::size_t logged_path_bytes_max = 300;
 
 std::string shortened(const std::string& text) {
-  if (text.size() <= logged_text_bytes_max) return text;
-  return text.substr(0, logged_text_bytes_max) + "...";
+  return truncated_name(text, logged_text_bytes_max);
 }
 
 std::string without_secret(const Id& id) {
@@ -45,7 +46,7 @@ std::string describe_admin_change(const Request& request) {
       if (text.size() > logged_text_bytes_max) break;
       text += " " + without_secret(entry.id) + ":" + permission_letters(entry.permissions);
     }
-    text = request.operation.path.substr(0, logged_path_bytes_max) + text;
+    text = truncated_name(request.operation.path, logged_path_bytes_max) + text;
   }
   return shortened(text);
 }

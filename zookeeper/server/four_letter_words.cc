@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/names/printable.h"
 #include "base/text.h"
 #include "zookeeper/catalog/bugs.h"
 #include "zookeeper/server/metric_list.h"
@@ -106,7 +107,7 @@ std::string dump(const Service& service) {
     text += hex(id) + ":\n";
     for (const std::string_view path : paths) {
       if (left-- == 0) return text + "\t...\n";
-      text += fmt::format("\t{:.1000}\n", path);
+      text += fmt::format("\t{}\n", printable(truncated_name(path, 1000)));
     }
   }
   return text;

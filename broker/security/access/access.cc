@@ -2,6 +2,8 @@
 
 #include <string>
 
+#include "base/names/printable.h"
+
 namespace faultline::access {
 namespace {
 
@@ -35,7 +37,7 @@ Outcome<> Access::require(Operation operation, ResourceType type, std::string_vi
               {{"principal", requester_.principal},
                {"host", requester_.host},
                {"operation", to_string(operation)},
-               {"resource", kind + ":" + std::string(name.substr(0, logged_name_bytes_max))}});
+               {"resource", kind + ":" + truncated_name(name, logged_name_bytes_max)}});
   return ApiError(denial_of(type), "the ACLs do not allow " + std::string(to_string(operation)) +
                                        " on this " + kind + " resource");
 }

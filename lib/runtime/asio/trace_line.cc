@@ -4,7 +4,7 @@
 #include <chrono>
 #include <cstdio>
 
-#include "base/utf8.h"
+#include "base/names/printable.h"
 
 namespace faultline {
 namespace {
@@ -22,8 +22,8 @@ std::string_view name_of(TraceLevel level) {
   return "unknown";
 }
 
-// Appends `text`, in quotes unless it is a single word. Line feeds are escaped, so that an event
-// stays on one line whatever a client has put into a name.
+// Appends `text`, in quotes unless it is a single word. An event stays on one line, and stays
+// text, whatever a client has put into a name.
 void append_text(std::string& line, std::string_view text) {
   const auto plain = [](char c) {
     return c > ' ' && c < '\x7f' && c != '"' && c != '\\' && c != '=';
@@ -35,42 +35,20 @@ void append_text(std::string& line, std::string_view text) {
     return;
   }
 
-  line += '"';
-  for (const char c : text) {
-    if (c == '"' || c == '\\') {
-      line += '\\';
-      line += c;
-    } else if (static_cast<unsigned char>(c) < ' ' || c == '\x7f') {
-      constexpr std::string_view digits = "0123456789abcdef";
-      const auto byte = static_cast<unsigned char>(c);
-      line += "\\x";
-      line += digits[byte / 16];
-      line += digits[byte % 16];
-    } else {
-      line += c;
-    }
-  }
-  line += '"';
+  line.append("\"").append(printable_in_quotes(text)).append("\"");
 }
 
-/// Bytes that are not UTF-8 become U+FFFD.
 void append_json_text(std::string& line, std::string_view text) {
-  line += '"';
-  while (!text.empty()) {
-    const std::size_t bytes = utf8_character_bytes(text);
-    if (bytes == 0) {
-      line += "\\ufffd";
-    } else if (const auto first = static_cast<unsigned char>(text.front()); first < ' ') {
-      std::array<char, sizeof("\\u0000")> escaped{};
-      std::snprintf(escaped.data(), escaped.size(), "\\u%04x", first);
-      line += escaped.data();
+  std::string quoted = "\"";
+  for (const char c : well_formed(text)) {
+    if (c == '"' || c == '\\') quoted += '\\';
+    if (c == '\n') {
+      quoted += "\\u000a";
     } else {
-      if (first == '"' || first == '\\') line += '\\';
-      line += text.substr(0, bytes);
+      quoted += c;
     }
-    text.remove_prefix(bytes == 0 ? 1 : bytes);
   }
-  line += '"';
+  line.append(printable_json(quoted)).append("\"");
 }
 
 std::string time_stamp(WallTime time) {
@@ -112,7 +90,7 @@ std::string trace_line(TraceFormat format, WallTime time, const TracePoint& poin
     if (field.text.empty()) {
       line += std::to_string(field.number);
     } else {
-      (is_json ? append_json_text : append_text)(line, field.text.substr(0, text_bytes_max));
+      (is_json ? append_json_text : append_text)(line, truncated_name(field.text, text_bytes_max));
     }
   }
   return line.append(is_json ? "}\n" : "\n");

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "base/names/printable.h"
 #include "broker/config/group_config.h"
 #include "broker/config/topic_config.h"
 #include "broker/security/acl/binding.h"
@@ -48,7 +49,7 @@ class ChangeLines {
     const bool is_unknown = code == ErrorCode::request_timed_out;
     if (code != ErrorCode::none && !is_unknown) return;
 
-    if (change.size() > line_bytes_max) change.replace(line_bytes_max, std::string::npos, "...");
+    if (change.size() > line_bytes_max) change = truncated_name(change, line_bytes_max);
     if (is_unknown != is_unknown_ || line_.size() + change.size() > line_bytes_max) finish();
     is_unknown_ = is_unknown;
     line_ += line_.empty() ? change : "; " + change;
@@ -58,7 +59,7 @@ class ChangeLines {
   void finish() {
     if (line_.empty()) return;
     const std::string_view principal = context_.caller.principal;
-    context_.env.trace.emit(point_, {{"principal", principal.substr(0, principal_bytes_max)},
+    context_.env.trace.emit(point_, {{"principal", truncated_name(principal, principal_bytes_max)},
                                      {"host", context_.caller.host},
                                      {"outcome", is_unknown_ ? "unknown" : "done"},
                                      {"changes", line_}});
@@ -93,7 +94,7 @@ class CodesBy {
 /// Cuts the name, because a request has it only once for all of its partitions.
 std::string partition_in_words(std::string_view topic, std::int32_t index) {
   constexpr std::size_t name_bytes_max = 249;  // No topic has a longer name.
-  return fmt::format("{}-{}", topic.substr(0, name_bytes_max), index);
+  return fmt::format("{}-{}", truncated_name(topic, name_bytes_max), index);
 }
 
 template <class Acl>
@@ -139,7 +140,7 @@ std::string shown_value(std::int8_t resource_type, const std::string& key,
   if (!is_known) return "(hidden)";
 
   if (!value) return "";
-  return value->size() > value_bytes_max ? value->substr(0, value_bytes_max) + "..." : *value;
+  return truncated_name(*value, value_bytes_max);
 }
 
 std::string setting_in_words(std::int8_t resource_type,
@@ -336,7 +337,7 @@ void log_changes(HandlerContext context, const protocol::DeleteGroupsRequest&,
 void log_changes(HandlerContext context, const protocol::OffsetDeleteRequest& request,
                  const protocol::OffsetDeleteResponse& response) {
   ChangeLines lines(context, admin_offsets_deleted);
-  const std::string group = request.group_id.substr(0, logged_group_bytes_max);
+  const std::string group = truncated_name(request.group_id, logged_group_bytes_max);
   for (const auto& topic : response.topics) {
     for (const auto& result : topic.partitions)
       lines.add(result.error_code,
@@ -348,7 +349,7 @@ void log_changes(HandlerContext context, const protocol::OffsetDeleteRequest& re
 void log_changes(HandlerContext context, const protocol::AlterShareGroupOffsetsRequest& request,
                  const protocol::AlterShareGroupOffsetsResponse& response) {
   ChangeLines lines(context, admin_offsets_reset);
-  const std::string group = " of group " + request.group_id.substr(0, logged_group_bytes_max);
+  const std::string group = " of group " + truncated_name(request.group_id, logged_group_bytes_max);
   for (const auto& topic : response.responses) {
     for (const auto& result : topic.partitions)
       lines.add(result.error_code,
@@ -360,7 +361,7 @@ void log_changes(HandlerContext context, const protocol::AlterShareGroupOffsetsR
 void log_changes(HandlerContext context, const protocol::DeleteShareGroupOffsetsRequest& request,
                  const protocol::DeleteShareGroupOffsetsResponse& response) {
   ChangeLines lines(context, admin_offsets_deleted);
-  const std::string group = " of group " + request.group_id.substr(0, logged_group_bytes_max);
+  const std::string group = " of group " + truncated_name(request.group_id, logged_group_bytes_max);
   for (const auto& topic : response.responses)
     lines.add(topic.error_code, topic.topic_name + group);
   lines.finish();

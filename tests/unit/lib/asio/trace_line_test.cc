@@ -15,5 +15,6 @@ TEST_CASE(
                  {"cluster.broker_fenced", TraceLevel::notice}, fields) ==
       R"({"time":"1970-01-02T00:00:00.000005Z","level":"notice","component":"cluster","event":"broker_fenced","broker":-2,)"
       R"("name":"a\"\\\u000a)"
-      "\xc3\xa9\\ufffd\"}\n");
+      "\xc3\xa9\xef\xbf\xbd"
+      "ff\"}\n");
 }

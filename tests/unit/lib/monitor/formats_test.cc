@@ -42,7 +42,7 @@ TEST_CASE("metrics page: the samples of a metric are grouped, in whatever order 
 }
 
 TEST_CASE("metrics page: no name from a client can break a line or its encoding") {
-  CHECK(Labels().with("g", "a\"} 1\nb\\").text() == R"(g="a\"} 1\nb\\")");
+  CHECK(Labels().with("g", "a\"} 1\nb\\").text() == R"(g="a\"} 1\\x0ab\\")");
   CHECK(Labels().with("g", "\xc3\xa9\xf0\x9f\x98\x80").text() == "g=\"\xc3\xa9\xf0\x9f\x98\x80\"");
   CHECK(Labels().with("g", "\xff\xc0\x80\xed\xa0\x80\xe2\x82").text() ==
         R"(g="\\xff\\xc0\\x80\\xed\\xa0\\x80\\xe2\\x82")");
