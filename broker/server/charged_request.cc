@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string>
 
+#include "base/names/printable.h"
+
 namespace faultline {
 namespace {
 
@@ -56,7 +58,7 @@ Result<MemoryCharge> decode_charged(const protocol::RequestHeader& header, const
   const Error error = memory.error();
   return Error(error.code, std::string(to_string(header.api_key)) + " version " +
                                std::to_string(header.api_version) + " of client '" +
-                               header.client_id.value_or("").substr(0, client_id_bytes_max) +
+                               truncated_name(header.client_id.value_or(""), client_id_bytes_max) +
                                "': " + error.detail);
 }
 

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/admin/admin_command.h"
+#include "cli/common/print_line.h"
 #include "reports/json_text.h"
 
 namespace faultline::cli {
@@ -54,7 +55,7 @@ void print(const std::vector<ConfigEntry>& entries, bool json) {
   ordered_json list = ordered_json::array();
   for (const ConfigEntry& entry : entries) {
     if (!json) {
-      fmt::print("{}={}{}\n", entry.name,
+      print_line(stdout, "{}={}{}", entry.name,
                  entry.sensitive ? "(hidden)" : entry.value.value_or("(none)"),
                  entry.is_default ? "" : " *");
       continue;
@@ -80,9 +81,9 @@ void warn_of_dead_letter_topic(const Administration& cluster, const std::string&
   const bool is_missing =
       !entries && entries.error().code == protocol::ErrorCode::unknown_topic_or_partition;
   if (!is_missing && (!entries || std::ranges::any_of(*entries, enables))) return;
-  fmt::print(stderr,
+  print_line(stderr,
              "warning: {} {}. Rejected records wait, and can stop the group, until that topic has "
-             "errors.deadletterqueue.group.enable=true{}\n",
+             "errors.deadletterqueue.group.enable=true{}",
              topic, is_missing ? "does not exist" : "takes no dead letters",
              is_missing ? ", unless the brokers are set to create it" : "");
 }
@@ -101,7 +102,7 @@ ExitCode config(const ConfigOptions& options) {
         }
         const std::vector<ConfigChange> changes = TRY(parse_changes(options));
         TRY(cluster.admin.change_configs(resource, changes, cluster.deadline()));
-        fmt::print("changed {} {}\n", options.kind, options.name);
+        print_line(stdout, "changed {} {}", options.kind, options.name);
         for (const ConfigChange& change : changes) {
           if (change.name == "errors.deadletterqueue.topic.name" &&
               !change.value.value_or("").empty())

@@ -9,6 +9,7 @@
 #include "broker/client/security.h"
 #include "cli/admin/admin_command.h"
 #include "cli/admin/listing.h"
+#include "cli/common/print_line.h"
 
 namespace faultline::cli {
 namespace {
@@ -50,7 +51,7 @@ client::ClientResult<> set_user(const Administration& cluster, client::UserAdmin
     if (!is_chosen(options, mechanism)) continue;
     TRY(users.set_password({options.name, mechanism, options.iterations}, password,
                            cluster.deadline()));
-    fmt::print("set the {} password of {}\n", to_string(mechanism), options.name);
+    print_line(stdout, "set the {} password of {}", to_string(mechanism), options.name);
   }
   return {};
 }
@@ -84,7 +85,7 @@ client::ClientResult<> delete_user(const Administration& cluster, client::UserAd
     if (!deleted && deleted.error().code == protocol::ErrorCode::resource_not_found) continue;
     TRY(deleted);
     outcome = {};
-    fmt::print("deleted the {} password of {}\n", to_string(mechanism), options.name);
+    print_line(stdout, "deleted the {} password of {}", to_string(mechanism), options.name);
   }
   return outcome;
 }

@@ -9,6 +9,7 @@
 #include "base/properties.h"
 #include "base/text.h"
 #include "broker/client/security.h"
+#include "cli/common/print_line.h"
 
 namespace faultline::cli {
 
@@ -64,7 +65,7 @@ Time ClientSession::deadline(const Env& env) const {
 
 ExitCode ClientSession::fail(std::string_view message) const {
   std::fflush(stdout);
-  fmt::print(stderr, "faultline {}: {}\n", command_, message);
+  print_line(stderr, "faultline {}: {}", command_, message);
   return ExitCode::failed;
 }
 

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <random>
 
+#include "base/names/printable.h"
 #include "base/text.h"
 #include "broker/config/broker_config.h"
 #include "broker/node/first_users.h"
@@ -142,7 +143,7 @@ ExitCode format(const FormatOptions& options) {
         "{} is a new cluster key: give it to every other node with `format --key FILE`.\n"
         "If another node of this cluster was formatted before, this one needs its key: `key "
         "install FILE --data {}`.\n",
-        own_key_file, first);
+        own_key_file, shell_word(first));
   }
 
   const Result<int> further = format_further(paths, *storage);

@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/text.h"
+#include "cli/common/print_line.h"
 #include "cli/common/table.h"
 #include "reports/json_text.h"
 #include "runtime/asio/real_world.h"
@@ -101,7 +102,7 @@ class ZnodeCommand {
   }
 
   void print(const Json& json, const std::string& text) const {
-    fmt::print("{}\n", options_.json ? reports::json_text(json) : text);
+    fmt::print("{}\n", options_.json ? reports::json_text(json) : printable(text));
     std::fflush(stdout);
   }
 
@@ -259,7 +260,7 @@ class ZnodeCommand {
 
   Result<> watch() {
     TRY(call({.code = OpCode::add_watch, .path = path_, .recursive = options_.recursive}));
-    fmt::print(stderr, "watching {}\n", shown(path_));
+    print_line(stderr, "watching {}", shown(path_));
     is_watching_ = true;
     return wait_for_end();
   }
@@ -332,7 +333,7 @@ ExitCode znode(const ZnodeOptions& options) {
   const Result<> done = run_znode_command(options);
   if (done) return ExitCode::ok;
   std::fflush(stdout);
-  fmt::print(stderr, "faultline znode: {}\n", done.error().detail);
+  print_line(stderr, "faultline znode: {}", done.error().detail);
   if (done.error() == Errc::unreachable) return ExitCode::no_verdict;
   return done.error() == Errc::invalid_argument ? ExitCode::usage : ExitCode::failed;
 }

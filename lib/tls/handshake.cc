@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "base/names/printable.h"
 #include "tls/material.h"
 #include "tls/names.h"
 #include "tls/stream.h"
@@ -47,8 +48,8 @@ int note_refusal(int is_good, X509_STORE_CTX* check) {
 
   auto* const refusal = static_cast<std::string*>(SSL_get_app_data(session));
   if (refusal != nullptr)
-    *refusal =
-        fmt::format("the certificate of {:.200} is refused: {:.300}", subject_of(certificate), why);
+    *refusal = fmt::format("the certificate of {} is refused: {:.300}",
+                           truncated_name(subject_of(certificate), 200), why);
   return 0;
 }
 
@@ -152,8 +153,8 @@ Result<> TlsStream::name_client() {
   const std::string subject = subject_of(*certificate);
   client_name_ = material_->rules.name_of(subject);
   if (client_name_) return {};
-  return Error(Errc::invalid_argument,
-               fmt::format("none of ssl.principal.mapping.rules matches {:.200}", subject));
+  return Error(Errc::invalid_argument, fmt::format("none of ssl.principal.mapping.rules matches {}",
+                                                   truncated_name(subject, 200)));
 }
 
 Result<> TlsStream::establish(Time deadline, const Charge& charge) {

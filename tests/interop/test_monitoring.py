@@ -133,7 +133,7 @@ class Metrics(unittest.TestCase):
                     }
                     self.assertEqual(found, {frozenset(labels.split())}, name)
             for partition, lag in enumerate((0, 15, 30)):
-                labels = {"consumergroup": r"a \"group\"\n", "partition": str(partition)}
+                labels = {"consumergroup": r"a \"group\"\\x0a", "partition": str(partition)}
                 self.assertEqual(seen.values("kafka_consumergroup_lag", **labels), [lag])
             self.assertEqual(seen.values("kafka_topic_partitions", topic="copied"), [2])
             self.assertEqual(seen.values("kafka_topic_partition_replicas", topic="copied"), [3, 3])
