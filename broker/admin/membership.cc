@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "broker/client/admin/visibility.h"
+
 namespace faultline::admin {
 namespace {
 
@@ -66,13 +68,29 @@ ClientResult<bool> forget_broker(const Administration& cluster, std::int32_t bro
   return done.has_value();
 }
 
+ClientResult<Holdings> holdings_of(const Administration& cluster, std::int32_t broker) {
+  const auto is_other = [broker](std::int32_t id) { return id != broker; };
+  Holdings holdings;
+  for (const auto& [name, topic] :
+       TRY(client::list_all_topics(cluster.admin.cluster(), cluster.deadline()))) {
+    for (const auto& [index, partition] : topic.partitions) {
+      if (std::ranges::all_of(partition.replicas, is_other)) continue;
+      ++holdings.replicas;
+      if (std::ranges::none_of(partition.isr, is_other))
+        holdings.only_copies.push_back({name, index});
+    }
+  }
+  return holdings;
+}
+
 ClientResult<controller::ClusterLayout> describe_layout(const Administration& cluster) {
   controller::ClusterLayout layout;
   for (const auto& [id, broker] : TRY(cluster.admin.describe_cluster(cluster.deadline())).brokers) {
     layout.racks[id] = broker.rack.value_or("");
     if (!broker.is_fenced) layout.serving.insert(id);
   }
-  for (const auto& [name, topic] : TRY(cluster.admin.list_topics(cluster.deadline()))) {
+  for (const auto& [name, topic] :
+       TRY(client::list_all_topics(cluster.admin.cluster(), cluster.deadline()))) {
     for (const auto& [index, partition] : topic.partitions)
       layout.partitions[{name, index}] = partition.replicas;
   }

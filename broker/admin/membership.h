@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "broker/admin/administration.h"
 #include "broker/controller/move_plan.h"
@@ -28,6 +29,15 @@ client::ClientResult<bool> take_vote(const Administration& cluster, std::int32_t
 /// Unregisters the broker. Requires: the broker is fenced. Returns: whether it was registered.
 client::ClientResult<bool> forget_broker(const Administration& cluster, std::int32_t broker);
 
+/// What a cluster loses with a broker.
+struct Holdings {
+  std::int64_t replicas = 0;
+  std::vector<TopicPartition> only_copies;  // No other replica of these partitions is in sync.
+};
+
+// The following functions fail unless the user sees every topic (client::list_all_topics()).
+
+client::ClientResult<Holdings> holdings_of(const Administration& cluster, std::int32_t broker);
 /// Returns the cluster's current brokers, racks and replicas.
 client::ClientResult<controller::ClusterLayout> describe_layout(const Administration& cluster);
 

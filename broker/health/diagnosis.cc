@@ -537,16 +537,35 @@ void check_elections(const Observation& seen, Problems& problems) {
 // Metadata omits the topics that a client may not describe, and the quorum is hidden too. So a
 // cluster that denies everything would otherwise look like an empty, healthy one.
 void check_access(const Observation& seen, Problems& problems) {
-  if (seen.denied.empty()) return;
-  problems.push_back(
-      {"access_denied",
-       Severity::warning,
-       fmt::format("this client may not check {}, so it is not known whether a node may stop",
-                   fmt::join(seen.denied, ", ")),
-       "log in as a user with Describe on the cluster and its topics; if you have just set "
-       "authorizer.class.name, add the ACLs of your clients before you restart another node",
-       {},
-       {}});
+  if (!seen.denied.empty()) {
+    problems.push_back(
+        {"access_denied",
+         Severity::warning,
+         fmt::format("this client may not check {}, so it is not known whether a node may stop",
+                     fmt::join(seen.denied, ", ")),
+         "log in as a user with Describe on the cluster and its topics; if you have just set "
+         "authorizer.class.name, add the ACLs of your clients before you restart another node",
+         {},
+         {}});
+  } else if (!seen.missing_rights.empty()) {
+    problems.push_back({"access_denied",
+                        Severity::warning,
+                        fmt::format("a part of the cluster cannot be checked: {}",
+                                    fmt::join(seen.missing_rights, "; ")),
+                        "grant that with `faultline acl add`, or log in as another user",
+                        {},
+                        {}});
+  }
+
+  if (seen.unknown_total) {
+    problems.push_back(
+        {"unknown_topics",
+         Severity::warning,
+         "it is not known whether this user sees all topics: " + *seen.unknown_total,
+         "run the command again; the brokers must serve ListConfigResources or DescribeAcls",
+         {},
+         {}});
+  }
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "broker/client/admin/visibility.h"
 #include "broker/client/responder.h"
 #include "broker/health/tls_stores.h"
 #include "broker/protocol/messages/describe_configs.h"
@@ -33,7 +34,7 @@ class Observer {
       : admin_(admin), deadline_(deadline) {}
 
   client::ClientResult<Observation> run() {
-    seen_.topics = TRY(admin_.list_topics(deadline_()));
+    TRY(ask_for_topics());
     seen_.brokers = admin_.cluster().metadata().brokers;
     ask_for_fenced();
     for (const auto& [id, address] : seen_.brokers) ask_for_directories(id);
@@ -56,6 +57,20 @@ class Observer {
     if (result.error().code == protocol::ErrorCode::cluster_authorization_failed)
       seen_.denied.insert(check);
     return false;
+  }
+
+  client::ClientResult<> ask_for_topics() {
+    client::TopicListing listing = TRY(client::list_visible_topics(admin_.cluster(), deadline_()));
+    seen_.topics = std::move(listing.topics);
+    if (listing.completeness) return {};
+
+    const ClientError& error = listing.completeness.error();
+    if (client::is_denial(error)) {
+      seen_.missing_rights.push_back(error.detail);
+    } else {
+      seen_.unknown_total = to_string(error);
+    }
+    return {};
   }
 
   void ask_for_fenced() {
@@ -195,6 +210,13 @@ class Observer {
                               : cluster.call(seen_.directories.begin()->first, request, options);
     if (!checked(min_isr_key, response)) return;
 
+    const auto hidden =
+        std::ranges::find(response->results, protocol::ErrorCode::topic_authorization_failed,
+                          &protocol::DescribeConfigsResponse::Resource::error_code);
+    if (hidden != response->results.end())
+      seen_.missing_rights.push_back("this user lacks DescribeConfigs on topics such as " +
+                                     hidden->resource_name);
+
     for (const auto& topic : response->results) {
       if (topic.error_code != protocol::ErrorCode::none)
         seen_.not_checked.try_emplace(min_isr_key, to_string(topic.error_code));
@@ -237,8 +259,38 @@ class Observer {
       return;
     }
 
-    const auto hanging = client::TransactionAdmin(admin_).hanging_in(partitions, deadline_());
-    if (checked("hanging transactions", hanging)) seen_.hanging = *hanging;
+    client::TransactionAdmin transactions(admin_);
+    auto hanging = transactions.hanging_in(partitions, deadline_());
+    if (!hanging && client::is_denial(hanging.error())) {
+      // The search needs Read, which a user for monitoring can do without while nothing is open.
+      if (const auto unstable = with_open_transactions(partitions))
+        hanging = transactions.hanging_in(*unstable, deadline_());
+    }
+    if (!hanging && client::is_denial(hanging.error())) {
+      seen_.missing_rights.push_back(
+          "the search for hanging transactions needs Read on their topics, and Describe on "
+          "__transaction_state and on all transactional ids (" +
+          to_string(hanging.error()) + ")");
+    } else if (checked("hanging transactions", hanging)) {
+      seen_.hanging = *hanging;
+    }
+  }
+
+  /// Returns the partitions whose last stable offset is not known to have reached the high
+  /// watermark of a moment before.
+  client::ClientResult<std::set<TopicPartition>> with_open_transactions(
+      std::set<TopicPartition> partitions) {
+    std::map<TopicPartition, std::int64_t> wanted;
+    for (const TopicPartition& partition : partitions) wanted[partition] = client::latest_offset;
+    const auto ends = TRY(admin_.offsets(wanted, deadline_()));
+    const auto stable = TRY(admin_.offsets(wanted, deadline_(), client::Isolation::read_committed));
+
+    for (const auto& [partition, found] : stable) {
+      const auto end = ends.find(partition);
+      if (!found || end == ends.end() || !end->second) continue;
+      if (found->offset >= end->second->offset) partitions.erase(partition);
+    }
+    return partitions;
   }
 
   client::Admin& admin_;

@@ -52,6 +52,10 @@ struct Observation {
   std::map<std::string, std::string> not_checked;
   /// The checks among those for which this client lacks a right on the cluster.
   std::set<std::string> denied;
+  /// A sentence for each right that this client lacks on topics or transactional ids.
+  std::vector<std::string> missing_rights;
+  /// The error, if the brokers have not told whether `topics` has all topics.
+  std::optional<std::string> unknown_total;
 };
 
 /// Queries the cluster's health. `deadline` returns the deadline for an operation that begins now.

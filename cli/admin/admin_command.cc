@@ -5,6 +5,7 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 
+#include "cli/common/print_line.h"
 #include "cli/common/table.h"
 #include "reports/json_text.h"
 
@@ -49,6 +50,12 @@ ExitCode administer(
     }
     return session.fail(error);
   });
+}
+
+void note_if_incomplete(const client::ClientResult<>& completeness) {
+  if (completeness) return;
+  std::fflush(stdout);
+  print_line(stderr, "this may be incomplete: {}", to_string(completeness.error()));
 }
 
 Result<std::int32_t> parse_number(std::string_view what, std::string_view text) {

@@ -19,6 +19,9 @@ ExitCode administer(
     std::string_view command, const ClientOptions& options,
     const std::function<client::ClientResult<ExitCode>(const Administration&)>& body);
 
+/// Says on stderr that the output may lack something, unless `completeness` is a success.
+void note_if_incomplete(const client::ClientResult<>& completeness);
+
 /// Parses text such as "orders:3". Errors: invalid_argument.
 Result<TopicPartition> parse_partition(std::string_view text);
 /// Each name is TOPIC:PARTITION, or TOPIC for all of its partitions. Suspends.

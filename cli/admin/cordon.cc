@@ -4,9 +4,11 @@
 
 #include <cstdio>
 
+#include "broker/client/admin/visibility.h"
 #include "broker/config/data_directories.h"
 #include "broker/controller/requests.h"
 #include "broker/protocol/messages/incremental_alter_configs.h"
+#include "cli/common/print_line.h"
 
 namespace faultline::cli {
 namespace {
@@ -30,12 +32,17 @@ client::ClientResult<> cordon_absent(const Administration& cluster,
 
 }  // namespace
 
-std::set<std::int32_t> find_cordoned(const Administration& cluster,
-                                     const std::set<std::int32_t>& brokers) {
+client::ClientResult<std::set<std::int32_t>> find_cordoned(const Administration& cluster,
+                                                           const std::set<std::int32_t>& brokers) {
   std::set<std::int32_t> found;
   for (const std::int32_t id : brokers) {
     const auto entries = cluster.admin.describe_configs(
         {client::ResourceType::broker, std::to_string(id)}, cluster.deadline());
+    if (!entries && client::is_denial(entries.error())) {
+      return client::ClientError(
+          entries.error().code,
+          "this user needs DescribeConfigs on the cluster to see which brokers are cordoned");
+    }
     if (!entries) continue;
 
     std::string cordoned;
@@ -57,7 +64,7 @@ void cordon(const Administration& cluster, std::int32_t broker, bool is_serving)
       is_serving ? cluster.admin.change_configs(resource, {change}, cluster.deadline())
                  : cordon_absent(cluster, resource);
   if (!done) {
-    fmt::print(stderr, "broker {} could not be cordoned, and may get new replicas: {}\n", broker,
+    print_line(stderr, "broker {} could not be cordoned, and may get new replicas: {}", broker,
                to_string(done.error()));
     return;
   }

@@ -10,9 +10,9 @@
 namespace faultline::cli {
 
 /// Returns those of `brokers` whose directories are all cordoned. A broker that does not respond is
-/// skipped.
-std::set<std::int32_t> find_cordoned(const Administration& cluster,
-                                     const std::set<std::int32_t>& brokers);
+/// skipped. Errors: the user may not read the brokers' settings.
+client::ClientResult<std::set<std::int32_t>> find_cordoned(const Administration& cluster,
+                                                           const std::set<std::int32_t>& brokers);
 
 /// Cordons all directories of `broker`, and prints on stderr how to undo that. A failure is only
 /// printed, because the drain works without the cordon.

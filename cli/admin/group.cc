@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "broker/client/admin/admin_groups.h"
+#include "broker/client/admin/visibility.h"
 #include "cli/admin/admin_command.h"
 #include "cli/admin/group_reset.h"
 #include "cli/admin/listing.h"
@@ -19,7 +20,13 @@ ClientResult<ExitCode> list_groups(const Administration& cluster, const GroupOpt
     if (!options.state.empty() && group.state != options.state) continue;
     listing.add({id, group.type, group.protocol_type, group.state, group.coordinator});
   }
+
+  // An empty list would claim that there is no such group.
+  const ClientResult<> completeness =
+      check_groups_visible(cluster.admin.cluster(), cluster.deadline());
+  if (!completeness && listing.rows().empty()) return completeness.error();
   listing.print(options.json);
+  note_if_incomplete(completeness);
   return ExitCode::ok;
 }
 
@@ -130,11 +137,17 @@ ClientResult<ExitCode> describe_group(const Administration& cluster, const Group
       TRY(group.summary.type == "share" ? share_lag_listing(cluster, group, options.group)
                                         : lag_listing(cluster, group, options.group));
 
+  // The coordinator omits the offsets of hidden topics.
+  const ClientResult<> completeness =
+      TRY(list_visible_topics(cluster.admin.cluster(), cluster.deadline())).completeness;
+
   const GroupSummary& summary = group.summary;
   Listing head({"group", "type", "protocol", "state", "coordinator", "assignor", "epoch", "lag"});
   head.add({options.group, summary.type, summary.protocol_type, summary.state, summary.coordinator,
-            group.assignor, cell_of(group.epoch), total_lag(offsets)});
+            group.assignor, cell_of(group.epoch),
+            completeness ? total_lag(offsets) : ordered_json()});
   head.print_with({{"members", member_listing(group)}, {"offsets", offsets}}, options.json);
+  note_if_incomplete(completeness);
   return ExitCode::ok;
 }
 

@@ -7,6 +7,7 @@
 #include <ctime>
 
 #include "broker/client/admin/admin_groups.h"
+#include "broker/client/admin/visibility.h"
 #include "cli/admin/listing.h"
 #include "harness/scenario/text_values.h"
 
@@ -72,6 +73,12 @@ ClientResult<Offsets> plan_reset(const Administration& cluster, const GroupOptio
                                  std::int64_t timestamp, const Offsets& committed) {
   PartitionSet partitions = TRY(existing_partitions(cluster, options.partitions));
   if (options.partitions.empty()) {
+    // The coordinator omits the offsets of hidden topics.
+    if (auto all = list_all_topics(cluster.admin.cluster(), cluster.deadline()); !all) {
+      ClientError error = std::move(all).error();
+      if (is_denial(error)) error.detail += "; name the group's topics with --topic";
+      return error;
+    }
     for (const auto& [partition, offset] : committed) partitions.insert(partition);
   }
   if (partitions.empty())

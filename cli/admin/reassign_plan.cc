@@ -7,8 +7,11 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "broker/admin/membership.h"
+#include "broker/client/admin/visibility.h"
 #include "cli/admin/cordon.h"
 #include "cli/admin/throttled_moves.h"
+#include "cli/common/print_line.h"
 #include "cli/common/table.h"
 #include "reports/json_text.h"
 
@@ -57,7 +60,8 @@ Result<controller::Assignment> plan_moves(const ReassignOptions& options,
 /// Fails if a partition in `targets` has no leader. Its reassignment would never end, because a new
 /// replica copies from the leader.
 ClientResult<> check_leaders(const Administration& cluster, const controller::Assignment& targets) {
-  for (const auto& [topic, description] : TRY(cluster.admin.list_topics(cluster.deadline()))) {
+  for (const auto& [topic, description] :
+       TRY(client::list_all_topics(cluster.admin.cluster(), cluster.deadline()))) {
     for (const auto& [index, partition] : description.partitions) {
       if (partition.leader >= 0 || !targets.contains({topic, index})) continue;
       return Error(Errc::closed,
@@ -145,8 +149,8 @@ ClientResult<PlannedMoves> make_plan(const ReassignOptions& options,
                  "ends the moves");
   PlannedMoves moves;
   moves.layout = TRY(admin::describe_layout(cluster));
-  moves.targets =
-      TRY(plan_moves(options, moves.layout, find_cordoned(cluster, moves.layout.serving)));
+  const std::set<std::int32_t> cordoned = TRY(find_cordoned(cluster, moves.layout.serving));
+  moves.targets = TRY(plan_moves(options, moves.layout, cordoned));
   TRY(check_leaders(cluster, moves.targets));
   moves.sizes = describe_sizes(cluster, moves.layout.serving);
   return moves;
@@ -157,9 +161,28 @@ ClientResult<PlannedMoves> make_plan(const ReassignOptions& options,
 ExitCode plan_failed(const client::ClientError& error, std::string_view more) {
   const bool is_own =
       error.is_transport() && error.transport == Errc::closed && !error.transport.detail.empty();
-  fmt::print(stderr, "faultline reassign: {}\n{}",
-             is_own ? error.transport.detail : to_string(error), more);
+  print_line(stderr, "faultline reassign: {}", is_own ? error.transport.detail : to_string(error));
+  fmt::print(stderr, "{}", more);
   return ExitCode::failed;
+}
+
+/// Fails if a drained broker has a replica, as of a topic that was created before the cordon. The
+/// check is repeated, because a broker's metadata can lag behind the controller's.
+ClientResult<ExitCode> confirm_drained(const ReassignOptions& options,
+                                       const Administration& cluster) {
+  if (options.action != ReassignOptions::Action::drain) return ExitCode::ok;
+  const Time give_up = cluster.deadline();
+  for (const std::int32_t id : options.brokers) {
+    while (TRY(admin::holdings_of(cluster, id)).replicas > 0) {
+      if (cluster.clock.now() >= give_up) {
+        print_line(stderr, "faultline reassign: broker {} has got new replicas: drain it again",
+                   id);
+        return ExitCode::failed;
+      }
+      TRY(sleep_until(after(cluster.clock.now(), 250ms)));
+    }
+  }
+  return ExitCode::ok;
 }
 
 }  // namespace
@@ -179,7 +202,8 @@ ClientResult<ExitCode> reassign_by_plan(const ReassignOptions& options,
       if (moves->layout.racks.contains(id)) cordon(cluster, id, moves->layout.serving.contains(id));
     }
   }
-  if (moves->targets.empty()) return ExitCode::ok;
+  if (moves->targets.empty())
+    return options.execute ? confirm_drained(options, cluster) : ExitCode::ok;
   if (!options.json)
     fmt::print("\n{}",
                options.execute ? "" : "Nothing was changed. Add --execute to run this plan.\n");
@@ -187,7 +211,7 @@ ClientResult<ExitCode> reassign_by_plan(const ReassignOptions& options,
 
   std::fflush(stdout);
   const ClientResult<> done = carry_out(cluster, *moves, options.throttle_bytes_per_second);
-  if (done) return ExitCode::ok;
+  if (done) return confirm_drained(options, cluster);
   return plan_failed(done.error(),
                      "Moves that have begun go on. `faultline reassign wait` waits for them, and "
                      "removes the throttles.\n");

@@ -7,6 +7,9 @@
 #include <cstdio>
 #include <utility>
 
+#include "broker/client/admin/visibility.h"
+#include "cli/common/print_line.h"
+
 namespace faultline::cli {
 namespace {
 
@@ -166,8 +169,7 @@ ClientResult<> move_batch(const Administration& cluster, const Assignment& batch
   for (const auto& [name, elected] : TRY(cluster.admin.elect_leaders(
            protocol::ElectionType::preferred, names, cluster.deadline()))) {
     if (!elected && elected.error().code != protocol::ErrorCode::election_not_needed)
-      fmt::print(stderr, "the preferred leader does not lead yet: {}\n",
-                 to_string(elected.error()));
+      print_line(stderr, "the preferred leader does not lead yet: {}", to_string(elected.error()));
   }
   return {};
 }
@@ -228,7 +230,8 @@ ClientResult<> finish_moves(const Administration& cluster) {
     TRY(sleep_until(after(cluster.clock.now(), move_poll_pause)));
   }
 
-  for (const auto& [name, topic] : TRY(cluster.admin.list_topics(cluster.deadline())))
+  for (const auto& [name, topic] :
+       TRY(client::list_all_topics(cluster.admin.cluster(), cluster.deadline())))
     TRY(set_throttle(cluster, {client::ResourceType::topic, name}, std::nullopt));
   return set_rates(cluster, TRY(admin::describe_layout(cluster)).serving, 0);
 }

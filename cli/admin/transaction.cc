@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include "broker/client/admin/admin_transactions.h"
+#include "broker/client/admin/visibility.h"
 #include "cli/admin/admin_command.h"
 #include "cli/admin/listing.h"
 
@@ -34,7 +35,13 @@ class TransactionCommand {
       if (!options_.state.empty() && summary.state != options_.state) continue;
       listing.add({id, summary.state, summary.producer_id, summary.coordinator});
     }
+
+    // An empty list would claim that there is no such transaction.
+    const ClientResult<> completeness =
+        check_transactions_visible(cluster_.admin.cluster(), deadline());
+    if (!completeness && listing.rows().empty()) return completeness.error();
     listing.print(options_.json);
+    note_if_incomplete(completeness);
     return ExitCode::ok;
   }
 
@@ -78,7 +85,7 @@ class TransactionCommand {
   ClientResult<std::vector<OpenTransaction>> find_hanging() {
     std::set<TopicPartition> partitions = TRY(existing_partitions(cluster_, options_.partitions));
     if (options_.partitions.empty()) {
-      for (const auto& [name, topic] : TRY(cluster_.admin.list_topics(deadline()))) {
+      for (const auto& [name, topic] : TRY(list_all_topics(cluster_.admin.cluster(), deadline()))) {
         for (const auto& [index, partition] : topic.partitions) partitions.insert({name, index});
       }
     }

@@ -2,29 +2,37 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
 #include <cstdio>
 
 #include "broker/admin/membership.h"
+#include "cli/common/print_line.h"
 
 namespace faultline::cli {
 
 using client::ClientResult;
 
-ClientResult<bool> check_drained(const Administration& cluster, std::string_view command,
-                                 std::int32_t node) {
-  std::int64_t held = 0;
-  for (const auto& [name, topic] : TRY(cluster.admin.list_topics(cluster.deadline()))) {
-    for (const auto& [index, partition] : topic.partitions)
-      held += std::ranges::count(partition.replicas, node);
-  }
-  if (held > 0) {
-    fmt::print(stderr,
+ClientResult<bool> may_remove(const Administration& cluster, std::string_view command,
+                              std::int32_t node, bool force) {
+  const admin::Holdings held = TRY(admin::holdings_of(cluster, node));
+  if (held.replicas == 0) return true;
+
+  if (!force) {
+    print_line(stderr,
                "faultline {0}: node {1} holds {2} replicas: `faultline reassign drain {1}` moves "
-               "them, --force gives them up\n",
-               command, node, held);
+               "them, --force gives them up",
+               command, node, held.replicas);
   }
-  return held == 0;
+  if (!held.only_copies.empty()) {
+    constexpr std::size_t names_max = 10;
+    std::string names;
+    for (std::size_t i = 0; i < held.only_copies.size() && i < names_max; ++i)
+      names += (i == 0 ? "" : ", ") + to_string(held.only_copies[i]);
+    if (held.only_copies.size() > names_max)
+      names += fmt::format(" and {} more", held.only_copies.size() - names_max);
+    print_line(stderr, "faultline {}: node {} has the only complete copy of {}", command, node,
+               names);
+  }
+  return force;
 }
 
 // The voter is removed last, because an Apache Kafka cluster with controller.quorum.voters refuses
@@ -42,8 +50,7 @@ ExitCode unregister_command(const UnregisterOptions& options) {
             TRY(cluster.admin.describe_cluster(cluster.deadline()));
         if (members.brokers.contains(id) && !members.brokers.at(id).is_fenced)
           return refuse("is alive: stop it first");
-        if (!options.force && !TRY(check_drained(cluster, "unregister", id)))
-          return ExitCode::failed;
+        if (!TRY(may_remove(cluster, "unregister", id, options.force))) return ExitCode::failed;
 
         // Stop if the node is not a broker. It may be a running dedicated controller, which must
         // remain a voter.

@@ -16,9 +16,9 @@ struct UnregisterOptions {
 
 ExitCode unregister_command(const UnregisterOptions& options);
 
-/// Returns true if the node holds no replicas. Otherwise prints a message on stderr, prefixed with
-/// `command`.
-client::ClientResult<bool> check_drained(const Administration& cluster, std::string_view command,
-                                         std::int32_t node);
+/// Returns whether the node may leave: it holds no replicas, or `force` gives them up. Names those
+/// replicas on stderr, after `command`. Errors: topics are hidden from the user, also with `force`.
+client::ClientResult<bool> may_remove(const Administration& cluster, std::string_view command,
+                                      std::int32_t node, bool force);
 
 }  // namespace faultline::cli

@@ -6,6 +6,8 @@
 #include <map>
 #include <set>
 
+#include "broker/client/admin/visibility.h"
+
 namespace faultline::cli {
 namespace {
 
@@ -15,7 +17,7 @@ class ClusterReader {
 
   client::ClientResult<harness::assess::SettingsFile> read(std::string topic) && {
     TRY(read_brokers());
-    const auto topics = TRY(cluster_.admin.list_topics(cluster_.deadline()));
+    const client::TopicsByName topics = TRY(list_topics(topic));
     std::vector<std::string> user_topics;
     for (const auto& [name, metadata] : topics) {
       if (!name.starts_with("__")) user_topics.push_back(name);
@@ -43,6 +45,21 @@ class ClusterReader {
 
  private:
   using Scope = harness::assess::Scope;
+
+  /// Fails if a topic is hidden on which the assessment depends: any topic while none is `chosen`,
+  /// and otherwise that topic and the internal ones.
+  client::ClientResult<client::TopicsByName> list_topics(const std::string& chosen) {
+    client::Cluster& brokers = cluster_.admin.cluster();
+    if (chosen.empty()) return client::list_all_topics(brokers, cluster_.deadline());
+
+    const std::vector<std::string> needed{chosen, "__consumer_offsets", "__transaction_state"};
+    const client::Metadata described = TRY(brokers.describe(needed, cluster_.deadline()));
+    for (const auto& [name, topic] : described.topics) {
+      if (topic.error == protocol::ErrorCode::topic_authorization_failed)
+        return client::ClientError(topic.error, "this user lacks Describe on the topic " + name);
+    }
+    return cluster_.admin.list_topics(cluster_.deadline());
+  }
 
   client::ClientResult<> read_brokers() {
     const client::ClusterDescription described =

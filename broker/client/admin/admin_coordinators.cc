@@ -12,6 +12,8 @@ ClientResult<std::map<std::int32_t, Leader>> coordinators_of(Cluster& cluster,
   const TopicMetadata* found = metadata.topic(topic);
   std::map<std::int32_t, Leader> leaders;
   if (found == nullptr || found->error == ErrorCode::unknown_topic_or_partition) return leaders;
+  if (found->error == ErrorCode::topic_authorization_failed)
+    return ClientError(found->error, "this user lacks Describe on the topic " + topic);
   if (found->error != ErrorCode::none) return ClientError(found->error, topic);
 
   for (const auto& [index, partition] : found->partitions) {

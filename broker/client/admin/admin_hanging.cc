@@ -7,6 +7,7 @@
 
 #include "broker/client/admin/admin_error.h"
 #include "broker/client/admin/admin_transactions.h"
+#include "broker/client/admin/visibility.h"
 #include "broker/client/coordinator.h"
 #include "broker/protocol/messages/describe_producers.h"
 #include "broker/protocol/messages/write_txn_markers.h"
@@ -98,6 +99,9 @@ ClientResult<OpenTransactions> TransactionAdmin::hanging_in(
   std::erase_if(suspects, [&](const OpenTransaction& open) {
     return !std::ranges::binary_search(still_open, first_record_of(open), {}, first_record_of);
   });
+
+  // A coordinator does not list a transactional id that the user may not describe.
+  if (!suspects.empty()) TRY(check_transactions_visible(cluster_, deadline));
   return suspects;
 }
 

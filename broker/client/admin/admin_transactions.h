@@ -66,7 +66,8 @@ class TransactionAdmin {
   /// Returns the open transactions in `partitions`, sorted by partition and start offset.
   ClientResult<std::vector<OpenTransaction>> open_in(const std::set<TopicPartition>& partitions,
                                                      Time deadline);
-  /// Returns the open transactions in `partitions` that no coordinator tracks.
+  /// Returns the open transactions in `partitions` that no coordinator tracks. Errors: a
+  /// denial, if such a transaction may belong to a transactional id that is hidden from the user.
   ClientResult<std::vector<OpenTransaction>> hanging_in(const std::set<TopicPartition>& partitions,
                                                         Time deadline);
   /// Writes an abort marker into this partition only.

@@ -26,6 +26,7 @@ ClientResult<> unregister_by_force(const Administration& cluster, std::int32_t i
   const client::ClusterDescription seen = TRY(cluster.admin.describe_cluster(cluster.deadline()));
   if (seen.brokers.contains(id) && !seen.brokers.at(id).is_fenced)
     return Error(Errc::closed, "the broker is alive");
+  TRY(admin::holdings_of(cluster, id));
   if (!TRY(admin::forget_broker(cluster, id))) return Error(Errc::closed, "it is not a broker");
   return without_value(admin::take_vote(cluster, id));
 }

@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "broker/admin/membership.h"
+#include "broker/client/admin/visibility.h"
 #include "broker/client/consumer/consumer.h"
 #include "broker/client/producer/producer.h"
 #include "broker/health/diagnosis.h"
@@ -15,6 +16,7 @@
 #include "harness/systems/broker_disks/log_erasure_monitor.h"
 #include "harness/systems/broker_disks/second_disk.h"
 #include "harness/systems/operations/broker_commands.h"
+#include "harness/systems/operations/deployment.h"
 #include "harness/systems/operations/founding_monitor.h"
 #include "harness/systems/operations/service.h"
 #include "harness/systems/operations/settings.h"
@@ -110,7 +112,9 @@ class BrokerService final : public Service {
   Result<> check_health(Env& env, const Site& site) override {
     std::vector<health::Problem> problems;
     TRY(command(env, site, [&](const Administration& cluster) -> ClientResult<> {
-      problems = health::diagnose(TRY(health::observe(cluster.admin, cluster.deadline)));
+      const health::Observation seen = TRY(health::observe(cluster.admin, cluster.deadline));
+      if (!seen.missing_rights.empty()) grant_rights(cluster);
+      problems = health::diagnose(seen);
       return {};
     }));
     // The ledger knows whether an unclean election has lost anything.
@@ -145,6 +149,7 @@ class BrokerService final : public Service {
 
   Result<> unregister(Env& env, const Site& site, std::int32_t id) override {
     return command(env, site, [&](const Administration& cluster) -> ClientResult<> {
+      TRY(admin::holdings_of(cluster, id));
       TRY(admin::forget_broker(cluster, id));
       return {};
     });
@@ -153,6 +158,15 @@ class BrokerService final : public Service {
   Result<> run(Env& env, const Site& site, Command which, const Member& subject) override {
     return command(env, site, [&](const Administration& cluster) {
       return run_broker_command(cluster, which, subject);
+    });
+  }
+
+  Result<> revoke_rights(Env& env, const Site& site) override {
+    // An ACL closes a topic to all that it does not allow.
+    const acl::Binding allowed{
+        .name = topic, .principal = std::string(acl::all_users), .host = "*"};
+    return command(env, site, [&](const Administration& cluster) {
+      return cluster.admin.create_acls({allowed, operators_denial()}, cluster.deadline());
     });
   }
 
@@ -243,10 +257,31 @@ class BrokerService final : public Service {
   }
 
   Result<std::set<std::int64_t>> read_all(Env& env, const Site& site) override {
+    if (cluster_.partial_rights) {
+      TRY(command(env, site, [&](const Administration& cluster) {
+        grant_rights(cluster);
+        return ClientResult<>();
+      }));
+    }
     return as_printed(consume(env, site));
   }
 
  private:
+  /// No client logs in, so the ACL tells the operator by its host.
+  static acl::Binding operators_denial() {
+    return {.name = topic,
+            .principal = std::string(acl::all_users),
+            .host = operator_node,
+            .permission = acl::Permission::deny};
+  }
+
+  /// If this fails, the next command names the missing right again.
+  void grant_rights(const Administration& cluster) const {
+    if (!cluster_.partial_rights) return;
+    static_cast<void>(
+        cluster.admin.delete_acls({{.permission = acl::Permission::deny}}, cluster.deadline()));
+  }
+
   /// No key is mounted in a container. The site's key stands for the one that a sole node makes.
   static Result<> run_node(const Process& process, BrokerConfig config, const BrokerWatch& watch,
                            const std::vector<FurtherDisk>& further) {
@@ -308,7 +343,10 @@ class BrokerService final : public Service {
     const client::ClusterConfig config = client_config(site.client_addresses());
     client::Admin connections(env, config, next_client_name());
     const auto deadline = [&env] { return after(env.clock.now(), command_timeout); };
-    return as_printed(body({connections, deadline, env.clock, env.secrets, config}));
+    const Administration cluster{connections, deadline, env.clock, env.secrets, config};
+    ClientResult<> done = body(cluster);
+    if (!done && client::is_denial(done.error())) grant_rights(cluster);
+    return as_printed(std::move(done));
   }
 
   Result<> change_metadata(Env& env, const std::vector<Endpoint>& servers, Ledger& ledger) {

@@ -46,12 +46,13 @@ Settings broker_file(const Cluster& cluster, const Site& site, const Member& mem
   }
   // A cluster of one has no such list, and formats its directory by itself.
   if (site.founders.size() == 1) voters.clear();
-  // Only the guides' cluster gets the procedure `upgrade`. Groups and compaction need its result.
-  const bool is_upgraded = member.is_upgraded || cluster.small_files.low;
+  // Only the guides' cluster gets the procedure `upgrade`. Groups, compaction and ACLs need its
+  // result.
+  const bool is_upgraded = member.is_upgraded || cluster.small_files.low || cluster.partial_rights;
   std::string roles = member.serves_clients ? "broker" : "controller";
   if (member.is_voter && member.serves_clients) roles = "broker,controller";
 
-  return {
+  Settings file{
       {"node.id", std::to_string(member.id)},
       {"cluster.id", site.credentials},
       {"process.roles", roles},
@@ -63,6 +64,11 @@ Settings broker_file(const Cluster& cluster, const Site& site, const Member& mem
       {"disk.reserve.bytes", "0"},
       {"metadata.version.max", is_upgraded ? "4" : "1"},
   };
+  if (cluster.partial_rights) {
+    file["authorizer.class.name"] = standard_authorizer;
+    file["allow.everyone.if.no.acl.found"] = "true";
+  }
+  return file;
 }
 
 /// The table knows no range for a key that takes any text.

@@ -261,6 +261,13 @@ Result<> Operator::repeat(const std::string& what, const std::function<Result<>(
   }
 }
 
+Result<> Operator::lose_rights() {
+  if (!spec_.cluster.partial_rights) return {};
+  TRY(repeat("add an ACL", [&] { return service_.revoke_rights(*env_, site_); }));
+  note("operator.rights", "lost the right to describe the clients' topic");
+  return pause(retry_pause);
+}
+
 Result<> Operator::wait_until_healthy(const Site& site) {
   if (&site == &site_ && has_static_voters())
     TRY(correct_stale_files([&] { return service_.check_health(*env_, site).has_value(); }));

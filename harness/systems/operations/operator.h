@@ -69,6 +69,7 @@ class Operator {
   Result<> crash(const Member& member);
   Result<> pause(Duration time);
   Result<> repeat(const std::string& what, const std::function<Result<>()>& command);
+  Result<> lose_rights();
   Result<> wait_until_healthy(const Site& site);
   Result<> wait_until_ready(const Member& member);
   Result<> check_writes(const Site& site, const Ledger::Mark& expected);

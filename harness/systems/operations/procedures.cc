@@ -9,6 +9,7 @@
 namespace faultline::harness::operations {
 
 Result<> Operator::restart(std::int32_t id) {
+  TRY(lose_rights());
   TRY(wait_until_healthy(site_));
   TRY(stop({member(id)}));
   TRY(pause(step_.down_for));
@@ -150,6 +151,7 @@ Result<> Operator::remove_node(std::int32_t id) {
     TRY(end_mistake());
     TRY(wait_until_healthy(site_));
   }
+  TRY(lose_rights());
   TRY(repeat(fmt::format("drain node {}", id), [&] { return service_.drain(*env_, site_, id); }));
 
   std::erase_if(site_.members, [id](const Member& member) { return member.id == id; });
@@ -157,6 +159,7 @@ Result<> Operator::remove_node(std::int32_t id) {
   retired_.push_back(leaving);
   note("operator.retired", fmt::format("was retired as node {}", id), leaving.machine);
   update_settings();
+  TRY(lose_rights());
   return repeat(fmt::format("unregister node {}", id),
                 [&] { return service_.unregister(*env_, site_, id); });
 }

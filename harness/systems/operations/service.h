@@ -44,6 +44,9 @@ class Service {
   virtual Result<> unregister(Env&, const Site&, std::int32_t /*id*/) { return {}; }
   /// Runs the command once. Most commands are about `subject`.
   virtual Result<> run(Env& env, const Site& site, Command command, const Member& subject) = 0;
+  /// Hides the clients' topic from the operator. An administrator gives the right back as soon as a
+  /// command names it.
+  virtual Result<> revoke_rights(Env&, const Site&) { return {}; }
   /// Returns whether the node's log has told the operator to run Command::elect_unclean.
   virtual bool asks_for_election(const Member&) const { return false; }
   /// Returns the ids of the voters, as a client can list them.

@@ -408,6 +408,7 @@ void describe(Fields& fields, Cluster& cluster) {
   fields.add("admin_client", cluster.admin_client);
   fields.add("reconfig", cluster.reconfig);
   fields.add("containers", cluster.containers, fixed);
+  fields.add("partial_rights", cluster.partial_rights, fixed);
   fields.add("zookeeper", cluster.zookeeper);
   fields.add("automatic_ids", cluster.automatic_ids);
   fields.add("slow_copies", cluster.slow_copies);
@@ -430,6 +431,8 @@ void check_spec(const OperationsSpec& spec, Problems& problems) {
     problems.add("cluster", "only brokers take dedicated_controllers and admin_client");
   if (!is_broker && (cluster.replicas.low != 3 || cluster.directories.high != 1))
     problems.add("cluster", "only brokers take replicas and directories");
+  if (cluster.partial_rights && (!is_broker || cluster.containers))
+    problems.add("cluster.partial_rights", "only brokers outside containers take this key");
   if (cluster.voters.low == 2 || cluster.voters.high == 2)
     problems.add("cluster.voters", "`health` never succeeds with two voters; take one or three");
   const std::string needs_usual_cluster =

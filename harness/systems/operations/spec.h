@@ -145,6 +145,8 @@ struct Cluster {
   Range<bool> admin_client{false, false};
   Range<bool> reconfig{false, false};  // ZooKeeper's reconfigEnabled.
   bool containers = false;             // Nobody formats the brokers: they run as with --container.
+  /// Whether an ACL hides the clients' topic from the operator, until a command asks for the right.
+  bool partial_rights = false;
   // Only containers have the following settings.
   /// Whether they name a ZooKeeper instead of voters. `voters` and `observers` only count them
   /// then.

@@ -1,6 +1,7 @@
 #include "harness/systems/operations/system.h"
 
 #include "broker/catalog/bugs.h"
+#include "broker/client/admin/visibility_rule.h"
 #include "harness/faults/words.h"
 #include "harness/systems/operations/built_in_scenarios.h"
 #include "harness/systems/operations/deployment.h"
@@ -31,9 +32,9 @@ Catalog operations_catalog() {
                  "docs/broker/founding.md"}},
       .scenario_folder = "procedures/",
       .scenarios = {built_in_scenarios().begin(), built_in_scenarios().end()}};
-  catalog.bugs.insert(
-      catalog.bugs.end(),
-      {&bugs::late_lookup_discarded, &bugs::leaders_file_decides, &bugs::ready_before_voting});
+  catalog.bugs.insert(catalog.bugs.end(),
+                      {&bugs::late_lookup_discarded, &bugs::leaders_file_decides,
+                       &bugs::ready_before_voting, &bugs::listing_taken_for_all});
   catalog.bugs.insert(catalog.bugs.end(), bugs::of_broker_operations.begin(),
                       bugs::of_broker_operations.end());
   return catalog;
