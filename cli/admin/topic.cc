@@ -5,8 +5,10 @@
 
 #include <nlohmann/json.hpp>
 
+#include "broker/client/admin/visibility.h"
 #include "cli/admin/admin_command.h"
 #include "cli/admin/topic_compaction.h"
+#include "cli/common/print_line.h"
 #include "reports/json_text.h"
 
 namespace faultline::cli {
@@ -47,12 +49,14 @@ class TopicCommand {
 
   ClientResult<> list() {
     ordered_json json = ordered_json::array();
-    for (const auto& [name, topic] : TRY(admin_.list_topics(deadline()))) {
+    const TopicListing listing = TRY(list_visible_topics(admin_.cluster(), deadline()));
+    for (const auto& [name, topic] : listing.topics) {
       if (!options_.json) fmt::print("{}\t{}\n", name, topic.partitions.size());
       json.push_back(
           {{"topic", name}, {"id", to_string(topic.id)}, {"partitions", topic.partitions.size()}});
     }
     if (options_.json) fmt::print("{}\n", reports::json_text(json, 2));
+    note_if_incomplete(listing.completeness);
     return {};
   }
 
@@ -83,7 +87,7 @@ class TopicCommand {
     }
 
     for (const client::ConfigEntry& entry : configs) {
-      fmt::print("  {}={}{}\n", entry.name,
+      print_line(stdout, "  {}={}{}", entry.name,
                  entry.sensitive ? "(hidden)" : entry.value.value_or("(none)"),
                  entry.is_default ? "" : " *");
     }

@@ -204,7 +204,7 @@ ordered_json status_json(const LocalCluster& cluster, const ClusterView& view) {
       {"bootstrap", bootstrap_of(cluster.addresses())},
       {"zookeeper", bootstrap_of(cluster.zookeeper_addresses())},
       {"quorum_leader", view.quorum_leader ? ordered_json(*view.quorum_leader) : ordered_json()},
-      {"leaderless", view.leaderless},
+      {"leaderless", view.hidden.empty() ? ordered_json(view.leaderless) : ordered_json()},
       {"failure_reason",
        view.failure_reason.empty() ? ordered_json() : ordered_json(view.failure_reason)},
       {"faults", ordered_json::array()},
@@ -215,7 +215,7 @@ ordered_json status_json(const LocalCluster& cluster, const ClusterView& view) {
   for (const auto& [id, node] : cluster.state().nodes) {
     const auto share = view.brokers.find(id);
     const bool runs = state_of(node.process) != ProcessState::gone;
-    const bool known = share != view.brokers.end();
+    const bool known = share != view.brokers.end() && view.hidden.empty();
     const std::string mode = mode_of(node);
     json["nodes"].push_back(
         {{"node", id},
@@ -256,6 +256,7 @@ void print_status(const LocalCluster& cluster, const ClusterView& view) {
   for (const LinkFault& fault : cluster.state().faults) fmt::print("{}\n", link_fault_text(fault));
   if (cluster.state().has_proxy && state_of(cluster.state().proxy) == ProcessState::gone)
     fmt::print("the proxy is not running; `faultline cluster up` starts it\n");
+  if (!view.hidden.empty()) fmt::print("this may be incomplete: {}\n", view.hidden);
   if (view.leaderless > 0) fmt::print("{} partitions have no leader\n", view.leaderless);
   if (!view.failure_reason.empty())
     fmt::print("the leaders are unknown: {}\n", view.failure_reason);
@@ -305,6 +306,12 @@ Result<> restart(const ClusterOptions& options) {
   }
   TRY(cluster->wait_ready({options.node}, options.timeout_ms));
   TRY(cluster->wait_in_sync(options.node, options.timeout_ms));
+  if (TRY(cluster->node(options.node))->is_broker) {
+    const ClusterView view =
+        look_at_cluster(cluster->informants(), status_timeout_ms, cluster->client_file());
+    if (!view.hidden.empty())
+      return Error(Errc::closed, "the node runs, but is not known to be in sync: " + view.hidden);
+  }
   fmt::print("node {} serves\n", options.node);
   return {};
 }
@@ -383,8 +390,7 @@ ExitCode add(const ClusterOptions& options) {
 /// Removes the node from the voters, if it is a voter. Refuses if partitions would lose a replica.
 ClientResult<ExitCode> prepare_removal(const Administration& brokers,
                                        const ClusterOptions& options) {
-  if (!options.force && !TRY(check_drained(brokers, "cluster", options.node)))
-    return ExitCode::failed;
+  if (!TRY(may_remove(brokers, "cluster", options.node, options.force))) return ExitCode::failed;
   TRY(admin::take_vote(brokers, options.node));
   return ExitCode::ok;
 }

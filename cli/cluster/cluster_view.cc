@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/client/admin/admin.h"
+#include "broker/client/admin/visibility.h"
 #include "cli/client/client_session.h"
 
 namespace faultline::cli {
@@ -16,7 +17,12 @@ ClientResult<> look(Admin& admin, Time deadline, ClusterView& view) {
   for (const auto& [id, broker] : TRY(admin.describe_cluster(deadline)).brokers)
     view.brokers[id].is_fenced = broker.is_fenced;
 
-  for (const auto& [name, topic] : TRY(admin.list_topics(deadline))) {
+  const TopicListing listing = TRY(list_visible_topics(admin.cluster(), deadline));
+  if (!listing.completeness) {
+    if (!is_denial(listing.completeness.error())) return listing.completeness.error();
+    view.hidden = listing.completeness.error().detail;
+  }
+  for (const auto& [name, topic] : listing.topics) {
     for (const auto& [index, partition] : topic.partitions) {
       if (partition.leader < 0) ++view.leaderless;
       if (partition.leader >= 0) ++view.brokers[partition.leader].leads;

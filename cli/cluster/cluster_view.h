@@ -25,6 +25,7 @@ struct ClusterView {
   std::optional<std::int32_t> quorum_leader;
   std::int32_t leaderless = 0;  // The number of partitions without a leader.
   std::string failure_reason;   // The reason why the view has no data, or empty if it has data.
+  std::string hidden;           // The reason why the view may lack topics, or empty.
 
   bool serves(std::int32_t broker) const {
     const auto found = brokers.find(broker);
