@@ -13,9 +13,9 @@ import coordinators as requests
 import pytest
 import scraping
 from coordinators import QUICK, start_coordinators
+from support.program import ANY_STATUS, FAULTLINE, faultline
 
 from broker import wait_until
-from support.program import ANY_STATUS, FAULTLINE, faultline
 
 pytestmark = pytest.mark.ci
 

@@ -6,10 +6,10 @@ import re
 import coordinators as requests
 import pytest
 from coordinators import QUICK, start_coordinators
+from support.program import ANY_STATUS, faultline
 from wire import Client, batch
 
 from broker import Broker, wait_until
-from support.program import ANY_STATUS, faultline
 
 pytestmark = pytest.mark.ci
 
@@ -91,6 +91,7 @@ def test_no_command_acts_or_succeeds_while_a_topic_is_hidden(cluster):
     cluster.wait_for("ops", "health", 1, "lacks DescribeConfigs on topics such as orders")
     cluster.grant("ops", "--topic orders --operation DescribeConfigs")
     cluster.wait_for("ops", "health", 0, "healthy")
+    cluster.grant("ops", "--topic orders --operation AlterConfigs")
     cluster.wait_for("ops", "reassign drain 2 --execute", 0)
     wait_until(lambda: cluster.replicas() == [1], "the drain")
 
@@ -148,7 +149,7 @@ def test_a_transaction_with_a_hidden_id_is_not_aborted_as_hanging(broker):
 
     broker.run(f"acl remove {hiding}")
     assert requests.end_transaction("till", producer, epoch).response(broker.address)[1] == 0
-    consume = "consume orders --from earliest -e --isolation read_committed"
+    consume = "consume orders --from earliest -e --isolation-level read_committed"
     wait_until(lambda: broker.run(consume).stdout == "v\n", "the committed record")
 
 
