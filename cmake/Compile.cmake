@@ -1,5 +1,5 @@
 # The options of the compiler and the linker. A source is compiled in one of three ways:
-# docs/internals/decisions/0025-build-time.md.
+# docs/internals/design/build.md#compile-time.
 #
 #   hot    with the flags of the build type: the simulator, the broker and the checkers
 #   cold   without optimisation: code that runs once for a command or a failure, and not for each
@@ -14,7 +14,7 @@ set(FAULTLINE_hot_OPTIONS ${FAULTLINE_PROFILE_OPTIONS})
 set(FAULTLINE_cold_OPTIONS -O0)
 set(FAULTLINE_test_OPTIONS -O0 $<$<BOOL:${FAULTLINE_SANITIZE}>:-fno-sanitize=all>)
 
-# docs/internals/decisions/0041-light-build.md
+# docs/internals/design/build.md#the-light-build
 if(FAULTLINE_LIGHT)
   add_compile_options(-g0)
   set(FAULTLINE_hot_OPTIONS -O1 -fno-strict-aliasing

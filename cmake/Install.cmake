@@ -1,5 +1,5 @@
 # `cmake --install`: the program, and the package for find_package(Faultline):
-# docs/internals/decisions/0022-properties.md.
+# docs/internals/design/build.md#the-installed-package.
 #
 # The package has the components below and all that they depend on, under the names that they have
 # here. Its file is written from their declarations, so that a new component or library is installed

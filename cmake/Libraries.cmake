@@ -1,4 +1,4 @@
-# Outside libraries. Why each library: docs/internals/decisions/0002-libraries.md.
+# Outside libraries. Why each library: docs/internals/design/libraries.md.
 #
 # Everything in libraries.txt is looked for before anything is reported, so that one error lists
 # all that is missing. FAULTLINE_WITH lists the optional parts whose libraries are there.

@@ -1,6 +1,6 @@
 # faultline_portable: the program of a release, in build/PRESET/portable, which needs only
 # glibc 2.34. It is a second link of the objects of `faultline`, with Debian 12's static libraries:
-# docs/internals/decisions/0040-portable-program.md.
+# docs/internals/design/build.md#the-portable-program.
 function(faultline_portable)
   set(here ${PROJECT_SOURCE_DIR}/packaging/portable)
   set(output ${CMAKE_BINARY_DIR}/portable)

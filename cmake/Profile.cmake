@@ -1,4 +1,5 @@
-# What the program spends its time in, for the compiler: docs/internals/decisions/0013-profile.md.
+# What the program spends its time in, for the compiler:
+# docs/internals/design/build.md#the-compilers-profile.
 #
 # tools/profile.tar.xz is written by `./dev profile`. What it says of a function counts until that
 # function is changed; for the rest the compiler guesses, as it does without a profile. A local

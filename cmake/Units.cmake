@@ -1,4 +1,4 @@
-# How many sources the compiler gets at once: docs/internals/decisions/0055-large-units.md.
+# How many sources the compiler gets at once: docs/internals/design/build.md#large-units.
 #
 #   large      the components of one row below are one library, with a unit for its hot code and one
 #              for its cold code. A build of everything takes the least time.

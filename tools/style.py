@@ -65,7 +65,7 @@ UNBREAKABLE = (
 )
 
 # Folders that are lists, with one file for each message or bug.
-LARGE_FOLDERS = ("broker/protocol/messages", "scenarios/known-bugs", "docs/internals/decisions")
+LARGE_FOLDERS = ("broker/protocol/messages", "scenarios/known-bugs")
 
 # The table "The field's words". Words that are also ordinary English (room, member, answer, mark,
 # look) are left to review.

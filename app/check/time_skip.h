@@ -9,7 +9,7 @@
 // - The run shortens a step that would outlast a session, and takes none while a request waits for
 //   its response or a transaction is open.
 //
-// docs/internals/decisions/0043-settle-time.md has the measurements and the limits.
+// docs/internals/design/app.md#settle-time has the reasons and limits.
 #pragma once
 
 #include "app/trace/expectation.h"

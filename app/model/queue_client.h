@@ -1,6 +1,6 @@
 // `faultline queue-client` feeds and reads the queues of RabbitMQ, Redis and NATS, with the C
 // client of each. Those libraries need real sockets, so a run starts this command as a supervised
-// process, and sends it requests over a connection (docs/internals/decisions/0046-queues.md).
+// process, and sends it requests over a connection (docs/internals/design/app-servers.md#queues).
 #pragma once
 
 #include <cstdint>

@@ -28,9 +28,11 @@ inline constexpr std::string_view standard_authorizer =
     "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
 /// The features that this broker has and Apache Kafka lacks. They have no configuration keys. A
-/// scenario that models Kafka switches them off (docs/internals/decisions/0035-like-kafka.md).
+/// scenario that models Kafka switches them off (docs/internals/design/harness.md#kafkas-profiles).
 struct OwnFeatures {
-  bool fast_failover = true;  // A process that has exited loses its session at once (decision 15).
+  /// A process that has exited loses its session at once
+  /// (docs/internals/design/quorum.md#failover).
+  bool fast_failover = true;
   bool eligible_leaders = true;  // Enables KIP-966, which Kafka has had since 4.1.
   /// If no replica is known to have all records, the replica with the longest log leads.
   bool compares_logs = true;

@@ -1,5 +1,5 @@
 // AlterPartition: a leader reports which replicas are in sync, and the controller decides.
-// docs/internals/decisions/0007-controller.md defines the checks and their order. All checks use
+// docs/internals/design/broker.md#the-controller defines the checks and their order. All checks use
 // the same image.
 #include <fmt/format.h>
 

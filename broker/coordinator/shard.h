@@ -10,8 +10,8 @@
 // The shard does not suspend between a step and its append, so the machine's state always equals a
 // replay of the whole log. In this file, a record is "committed" once the high watermark has passed
 // it. A response is sent only when all records up to the end of its step are committed. After a
-// timeout the machine keeps its state, because the records may still be committed. Decision:
-// docs/internals/decisions/0016-coordinators.md.
+// timeout the machine keeps its state, because the records may still be committed. Design:
+// docs/internals/design/coordinators.md#the-driver.
 #pragma once
 
 #include <cstdint>

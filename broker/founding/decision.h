@@ -10,7 +10,7 @@
 // 2. If all voters propose the same directories, or one has founded with them, the node *founds*.
 // 3. If the cluster has a leader, any other node *joins* it without a vote.
 //
-// Decision: docs/internals/decisions/0057-founding.md.
+// Design: docs/internals/design/quorum.md#founding.
 #pragma once
 
 #include <cstdint>

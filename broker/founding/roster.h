@@ -3,8 +3,8 @@
 // A broker is its volume, and not its address. All copies of a volume have the same id, so the
 // broker counts a generation up as it runs, first on the volume and then in ZooKeeper. A copy whose
 // generation is lower has missed something that the broker may have promised.
-// Format: docs/internals/formats/quorum.md. Decision:
-// docs/internals/decisions/0042-one-identity-one-process.md.
+// Format: docs/internals/formats/quorum.md. Design:
+// docs/internals/design/quorum.md#identity-with-zookeeper.
 #pragma once
 
 #include <map>

@@ -41,8 +41,8 @@
 // out. Compaction is a separate class (compactor.h), which replaces closed segments through a
 // LogRewrite.
 //
-// Formats: docs/internals/formats/segment.md, docs/internals/formats/checkpoint.md. Decision:
-// docs/internals/decisions/ on the durable end.
+// Formats: docs/internals/formats/segment.md, docs/internals/formats/checkpoint.md. Design:
+// docs/internals/design/log.md#the-durable-log.
 #pragma once
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // BrokerMonitor: provides everything that a broker or controller shows to its operator. It serves
 // the metrics.listener endpoint, logs the changes of the cluster and the quorum, and checks the
-// node's settings for an operator's mistakes. See docs/internals/decisions/0033-monitoring.md.
+// node's settings for an operator's mistakes. See docs/internals/design/broker.md#monitoring.
 //
 // The monitor is created before the Broker and outlives it, because /health must respond while the
 // logs are being recovered or closed. Without metrics.listener and BrokerConfig::reports_changes

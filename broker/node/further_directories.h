@@ -1,6 +1,6 @@
 // FurtherDirectories: the data directories of a broker besides the first. Each has a lock, an
 // identity and a reserve of its own, and holds only logs
-// (docs/internals/decisions/0032-data-directories.md).
+// (docs/internals/design/log.md#data-directories).
 //
 // An empty directory is formatted automatically only if none of the broker's logs is missing.
 // Otherwise it may be the mount point of a disk that is not mounted, and stays offline until an

@@ -1,5 +1,5 @@
 // LogDirectories tracks a broker's data directories, whether each directory works, and which
-// directory holds each log (docs/internals/decisions/0032-data-directories.md).
+// directory holds each log (docs/internals/design/log.md#data-directories).
 //
 // The first directory holds the metadata, and the broker cannot run without it. It also holds a
 // *placement note* for each log in another directory: the empty file

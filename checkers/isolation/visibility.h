@@ -14,7 +14,7 @@
 //
 // Unlike registers, lists reveal the order of their versions, and the commit order must extend that
 // order too. For lists, read committed is Adya's PL-2
-// (docs/internals/decisions/0011-read-committed.md), which needs no axiom.
+// (docs/internals/design/harness.md#read-committed), which needs no axiom.
 #pragma once
 
 #include <cstdint>

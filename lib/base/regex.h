@@ -1,7 +1,7 @@
 // Regex is a regular expression that a client supplies. As in Kafka, the syntax is that of RE2. The
 // time for a match is linear in the length of the text.
 //
-// Decision: docs/internals/decisions/0017-re2.md.
+// Design: docs/internals/design/libraries.md#re2.
 #pragma once
 
 #include <cstddef>

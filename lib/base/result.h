@@ -89,7 +89,7 @@ struct NoValue {};
 /// `Result<>` holds no value on success.
 ///
 /// Hundreds of types are wrapped in a Result, so this class is written to be cheap to compile
-/// (docs/internals/decisions/0025-build-time.md).
+/// (docs/internals/design/build.md#compile-time).
 template <class T = void, class E = Error>
 class Result {
   using Value = std::conditional_t<std::is_void_v<T>, result_detail::NoValue, T>;

@@ -1,5 +1,5 @@
 // DiskReserve keeps space on a node's disk for the work that must continue when the disk is full
-// (docs/internals/decisions/0024-full-disks.md).
+// (docs/internals/design/log.md#full-disks).
 //
 // It uses two mechanisms:
 // - It measures the volume, and tells the logs when to refuse clients' records (disk_budget.h).

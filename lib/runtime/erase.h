@@ -4,7 +4,7 @@
 //
 // A cause is positive evidence: an order, or a fact that the server has recorded. Absence from the
 // metadata, a name and a missing file are none. Data without a cause are set aside (stray.h).
-// Decision: docs/internals/decisions/0054-erasure.md.
+// Design: docs/internals/design/log.md#erasure.
 //
 // All functions suspend, and have the errors of the operation that they wrap.
 #pragma once

@@ -7,8 +7,8 @@
 // A confirmation gives the server a *lease*: the quorum knows of all activity of the server's
 // clients up to that report. If the lease is older than a third of a session's timeout, the server
 // closes that session's connection, so that the client still has time to find another server.
-// Clients do not notice a shorter gap, such as an election. Decision:
-// docs/internals/decisions/0028-zookeeper.md.
+// Clients do not notice a shorter gap, such as an election. Design:
+// docs/internals/design/zookeeper.md.
 //
 // A report also says whether its server's disk is full, and a confirmation names all such servers.
 // Without reconfig, a report has the members of the server's zoo.cfg too (member_files.h).

@@ -261,7 +261,7 @@ std::vector<reports::Row> conditions_of(const AppResult& result) {
     items.push_back(
         {"excused",
          fmt::format(
-             "allowed differences from the baseline, in records over all runs: {} (excuses.md)",
+             "allowed differences from the baseline, in records over all runs: {} (verdict.md)",
              fmt::join(excuses, ", "))});
   if (search.has_outlasting_retries)
     items.push_back(

@@ -1,7 +1,7 @@
 // The messages of MongoDB's wire protocol, with their documents as Extended JSON. Pure.
 //
 // Source: "MongoDB Wire Protocol" in the server's manual, and the drivers' specification of OP_MSG.
-// libbson converts the documents (docs/internals/decisions/0047-stores.md).
+// libbson converts the documents (docs/internals/design/app-servers.md#stores).
 #pragma once
 
 #include <cstdint>

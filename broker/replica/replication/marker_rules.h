@@ -7,8 +7,8 @@
 // - Any other marker is a copy if the partition already has a marker for the same coordinator
 //   decision or a later one.
 //
-// Kafka does not have the last rule (see docs/internals/decisions/0019-transactions.md). Followers
-// copy their leader's markers without checking them.
+// Kafka does not have the last rule (see docs/internals/design/coordinators.md#transactions).
+// Followers copy their leader's markers without checking them.
 #pragma once
 
 #include <cstdint>

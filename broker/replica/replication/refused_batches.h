@@ -13,7 +13,7 @@
 // earlier batch arrives, the broker stops deferring and applies the normal sequence checks.
 //
 // The table is broker-wide and identifies topics by name, because a batch can be refused before its
-// partition exists on this broker. docs/internals/decisions/0024-full-disks.md discusses the
+// partition exists on this broker. docs/internals/design/log.md#full-disks discusses the
 // alternatives.
 #pragma once
 

@@ -1,7 +1,8 @@
 // The stored delivery state of one share group, checked at each step of its coordinator.
 //
 // A state changes only as an accepted request says, and the coordinator accepts none from a
-// replaced leader or from before a reset (KIP-932; docs/internals/decisions/0058-share-groups.md).
+// replaced leader or from before a reset (KIP-932;
+// docs/internals/design/coordinators.md#share-groups).
 #pragma once
 
 #include <functional>

@@ -2,8 +2,8 @@
 //
 // The kernel closes the connections of such a process and refuses new connections. That does not
 // happen for a paused process, and a machine without power sends nothing, so timeouts handle those
-// cases. A wrong verdict costs an election or a failover, never a record. Decision:
-// docs/internals/decisions/0015-failover.md.
+// cases. A wrong verdict costs an election or a failover, never a record. Design:
+// docs/internals/design/quorum.md#failover.
 #include <array>
 
 #include "quorum/node/node.h"

@@ -43,8 +43,8 @@
 // 9. It takes messages from only one process for each node (identity.h).
 //
 // Files by idea: election.cc, replication.cc (leader), follower.cc, commit.cc, membership.cc,
-// snapshot.cc, read_index.cc, transfer.cc, check_invariants.cc. Decision:
-// docs/internals/decisions/0008-raft-core.md.
+// snapshot.cc, read_index.cc, transfer.cc, check_invariants.cc. Design:
+// docs/internals/design/quorum.md#the-raft-core.
 #pragma once
 
 #include <cstdint>

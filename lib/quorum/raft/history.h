@@ -9,7 +9,7 @@
 // also keeps a *lineage*, which records where each term began, like PostgreSQL's timeline history.
 // The incarnation of the first leader identifies the history. Nodes attach their `History` to every
 // message, and drop the messages of a node that has diverged.
-// Decision: docs/internals/decisions/0036-histories.md.
+// Design: docs/internals/design/quorum.md#histories.
 #pragma once
 
 #include <cstddef>

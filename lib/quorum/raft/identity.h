@@ -4,7 +4,7 @@
 // took part, one voter could vote twice, or forget what it has acknowledged. The two differ only in
 // their addresses. So a voter is the process that answers at the voter's address in the log, and
 // that address changes only when an operator says so.
-// Decision: docs/internals/decisions/0042-one-identity-one-process.md.
+// Design: docs/internals/design/quorum.md#identity.
 #pragma once
 
 #include <cstddef>

@@ -21,7 +21,8 @@ namespace {
 // The most that the reactor's thread reads in one step, which blocks all other fibers.
 constexpr std::size_t largest_immediate_read = 256 * 1024;
 // Cached reads up to this size stay on that thread, in several steps. Their checksum and their copy
-// into a socket then find the bytes in its processor's cache (decision 59).
+// into a socket then find the bytes in its processor's cache
+// (docs/internals/design/runtime.md#no-sendfile).
 constexpr std::size_t largest_cached_read = 4 << 20;
 // The largest write that runs on the reactor's thread. Such a write takes a few microseconds, less
 // than a round trip to another thread.

@@ -3,7 +3,7 @@
 // One thread runs the reactor and all fibers; file work goes to threads of its own (file_lane.h),
 // so that neither a slow disk nor the removal of a large file holds up the network. The reactor is
 // io_uring where the kernel has it and epoll elsewhere, chosen when the world is opened:
-// docs/internals/decisions/0004-real-backend.md.
+// docs/internals/design/runtime.md#the-real-backend.
 //
 // Several worlds may live in one process. This header names neither Asio nor io_uring, so that its
 // users compile quickly.

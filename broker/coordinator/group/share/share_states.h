@@ -4,7 +4,7 @@
 // A partition's leader reads the state once, and then writes its changes. Two epochs fence it. The
 // leader epoch refuses a leader that has been replaced. The state epoch refuses a leader whose copy
 // is from before a reset, a deletion or a cut (share_position.h).
-// Decision: docs/internals/decisions/0058-share-groups.md.
+// Design: docs/internals/design/coordinators.md#share-groups.
 #pragma once
 
 #include <map>

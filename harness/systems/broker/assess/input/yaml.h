@@ -1,5 +1,5 @@
 // YAML and JSON as a plain tree, in which aliases and merge keys are resolved. Only yaml.cc
-// includes the library (docs/internals/decisions/0038-yaml.md).
+// includes the library (docs/internals/design/libraries.md#yaml-cpp).
 #pragma once
 
 #include <cstddef>
