@@ -160,8 +160,8 @@ std::string first_bytes_of(std::string_view text) {
 /// Returns whether a short secret of only letters, or only digits, is a part of a longer word here.
 bool is_inside_word(std::string_view text, std::size_t at, std::size_t size,
                     std::string_view secret) {
-  const auto is_letter = [](unsigned char byte) { return std::isalpha(byte) != 0; };
-  const auto is_digit = [](unsigned char byte) { return std::isdigit(byte) != 0; };
+  const auto is_letter = [](char byte) { return std::isalpha(static_cast<unsigned char>(byte)); };
+  const auto is_digit = [](char byte) { return std::isdigit(static_cast<unsigned char>(byte)); };
   const auto is_continued = [&](const auto& is_alike) {
     if (!std::ranges::all_of(secret, is_alike)) return false;
     // The last character of an escape such as \n or %3A belongs to no word.

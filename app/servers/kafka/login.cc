@@ -85,7 +85,7 @@ class LoginServer {
   Result<> begin(const protocol::RequestHeader& header, std::optional<sasl::Mechanism> mechanism) {
     if (mechanism == sasl::Mechanism::plain)
       exchange_ = [this](std::string_view token) {
-        return sasl::check_plain(token, {{"user_" + user_, password_}});
+        return sasl::check_plain(token, {{"user_" + user_, Secret(password_)}});
       };
     if (mechanism && is_scram(*mechanism)) exchange_ = scram_server(*mechanism);
 
