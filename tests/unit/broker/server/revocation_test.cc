@@ -35,7 +35,7 @@ class RevokingCluster {
             [&](BrokerConfig& config) {
               config.controller_quorum_fetch_max_bytes = 256;  // Catching up takes many steps.
               config.listener_security_protocol_map = "PLAINTEXT:SASL_SSL,CONTROLLER:SSL";
-              config.first_passwords = {{"admin", "secret"}, {"alice", "old"}};
+              config.first_passwords = {{"admin", Secret("secret")}, {"alice", Secret("old")}};
               config.security = {{"ssl.keystore.location", "keys"},
                                  {"ssl.truststore.location", "both"},
                                  {"sasl.enabled.mechanisms", "SCRAM-SHA-256"},
