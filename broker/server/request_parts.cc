@@ -11,7 +11,7 @@ namespace faultline {
 namespace {
 
 // The controller makes at most twice as many changes for one request.
-constexpr std::size_t part_entries_max = 5000;
+constexpr std::size_t part_changes_max = 5000;
 // An error message may quote the request. The results of all parts are in memory together.
 constexpr std::size_t part_message_bytes_max = 200;
 // Besides its name, a result has a message and a few numbers.
@@ -45,6 +45,23 @@ std::size_t entry_name_bytes(const protocol::WireType& type, const void* entry) 
   return bytes;
 }
 
+bool makes_partitions(protocol::ApiKey key) {
+  return key == protocol::ApiKey::create_topics || key == protocol::ApiKey::create_partitions;
+}
+
+/// Returns at most how many changes the controller counts for `entry`, of a request for `key`.
+std::size_t changes_of_entry(protocol::ApiKey key, const void* entry, const BrokerConfig& config) {
+  std::int64_t count = 1;
+  if (key == protocol::ApiKey::create_topics) {
+    const auto& topic = *static_cast<const protocol::CreateTopicsRequest::Topic*>(entry);
+    count = topic.num_partitions == -1 ? config.num_partitions : topic.num_partitions;
+    if (!topic.assignments.empty()) count = std::ssize(topic.assignments);
+  } else if (key == protocol::ApiKey::create_partitions) {
+    count = static_cast<const protocol::CreatePartitionsRequest::Topic*>(entry)->count;
+  }
+  return static_cast<std::size_t>(std::max<std::int64_t>(count, 1));
+}
+
 }  // namespace
 
 RequestParts::RequestParts(HandlerContext context, const protocol::RequestHeader& header,
@@ -58,7 +75,8 @@ std::optional<RequestParts> RequestParts::divide(HandlerContext context,
                                                  const protocol::RequestHeader& header,
                                                  const Slice& body, const RequestSlot& slot) {
   // Each element takes at least one byte.
-  if (body.size() <= std::min(context.caller.elements_max, part_entries_max)) return std::nullopt;
+  const bool is_short = body.size() <= std::min(context.caller.elements_max, part_changes_max);
+  if (is_short && !makes_partitions(header.api_key)) return std::nullopt;
   RequestParts parts(context, header, slot);
   const bool is_divided = parts.find_parts(body) && parts.estimate_memory();
   return is_divided ? std::optional(std::move(parts)) : std::nullopt;
@@ -72,7 +90,7 @@ bool RequestParts::find_parts(const Slice& body) {
   list.be_lenient();
   const std::optional<std::size_t> count = read_list_count(list, format_);
   const auto held_max = static_cast<std::size_t>(std::max(config.max_partitions, config.max_acls));
-  if (!count || *count > most.elements + held_max) return false;
+  if (!count || *count < 2 || *count > most.elements + held_max) return false;
 
   const codec::Field& field = slot_.type.fields.front();
   ENSURE(field.kind == codec::WireKind::array);
@@ -82,11 +100,14 @@ bool RequestParts::find_parts(const Slice& body) {
   RequestSize part;
   RequestSize all;
   std::size_t part_count = 0;
+  std::size_t part_changes = 0;
+  std::size_t all_changes = 0;
   const auto end_part = [&] {
     parts_.push_back({part_begin.part(0, part_begin.size() - rest.size()), part_count});
     part_begin = rest;
     part = {};
     part_count = 0;
+    part_changes = 0;
   };
 
   for (std::size_t i = 0; i < *count; ++i) {
@@ -96,11 +117,19 @@ bool RequestParts::find_parts(const Slice& body) {
     void* const decoded = field.type->assign(entries, 1);
     const bool is_read = codec::read(reader, *field.type->element, decoded, format_);
     results_bytes_ += entry_name_bytes(*field.type->element, decoded);
+    std::size_t changes = changes_of_entry(header_.api_key, decoded, config);
     slot_.clear(slot_.object);
     if (!is_read) return false;
 
+    // Partitions that no cluster may hold get no further parts, because each part costs the
+    // controller a step.
+    all_changes += changes;
+    if (std::cmp_greater(all_changes, config.max_partitions)) changes = 1;
+
     const RequestSize entry = size_read(reader, most);
-    if (part_count == part_entries_max || (part + entry).exceeds(most)) end_part();
+    const bool is_full = part_changes + changes > part_changes_max || (part + entry).exceeds(most);
+    if (is_full && part_count > 0) end_part();
+    part_changes += changes;
     part = part + entry;
     all = all + entry;
     ++part_count;

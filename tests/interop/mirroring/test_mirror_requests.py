@@ -33,8 +33,8 @@ def names_of(count):
     return [f"source.orders-of-a-region-{number}" for number in range(count)]
 
 
-def create(client, names, validate_only=False):
-    topics = [[name, 1, 1, [], [["retention.ms", "3600000"]]] for name in names]
+def create(client, names, validate_only=False, partitions=1):
+    topics = [[name, partitions, 1, [], [["retention.ms", "3600000"]]] for name in names]
     request = [topics, 50_000, validate_only]
     response = client.call(19, 7, "[sih[i<i>][ss]]ib", request, "i[suhsih[ssbbb]]", True)
     return {name: error for name, _, error, *_ in response[1]}
@@ -160,3 +160,18 @@ def test_a_request_for_offsets_or_metadata_may_name_all_topics_of_the_cluster():
         assert topics == [[name, [[0, 7, "", OK]]] for name in names]
         with pytest.raises(ConnectionError):
             client.metadata([[NO_ID, name] for name in names_of(1000)])
+
+
+@pytest.mark.ci
+def test_one_request_may_make_all_partitions_that_a_cluster_may_hold():
+    with Broker() as broker:
+        client = Client(broker.address)
+        for count, partitions in (8000, 6), (50, 1000):
+            names = names_of(count)
+            assert create(client, names, True, partitions) == dict.fromkeys(names, OK)
+        assert create(client, names) == dict.fromkeys(names, OK)
+        grown = [[[name, 1000, None] for name in names], 50_000, 1]
+        results = client.call(37, 3, "[si[<i>]]ib", grown, "i[shs]", True)[1]
+        assert [error for _, error, _ in results] == [OK] * len(names)
+        too_many = create(client, names_of(250)[50:], True, 1000)
+        assert list(too_many.values()).count(OK) == 60  # a full cluster, and one more request
