@@ -179,9 +179,9 @@ std::string_view java_trimmed(std::string_view value) {
 }
 
 Result<> parse_numbered_properties(std::string_view file_name, std::string_view text,
-                                   const NumberedPropertyVisitor& visit) {
+                                   const NumberedPropertyVisitor& visit, IsKnownProperty is_known) {
   for (const PropertyPair& pair : TRY(load_properties(file_name, text))) {
-    if (pair.is_lone_word && !pair.key.contains('.'))
+    if (pair.is_lone_word && (is_known == nullptr || !is_known(pair.key)))
       return at_property_line(file_name, pair.line, "expected key=value");
     const Result<> visited = visit(pair.key, java_trimmed(pair.value), pair.line);
     if (!visited) return at_property_line(file_name, pair.line, visited.error().detail);
@@ -190,14 +190,16 @@ Result<> parse_numbered_properties(std::string_view file_name, std::string_view 
 }
 
 Result<> parse_properties(std::string_view file_name, std::string_view text,
-                          const PropertyVisitor& visit) {
+                          const PropertyVisitor& visit, IsKnownProperty is_known) {
   std::map<std::string, std::size_t, std::less<>> last_lines;
   for (const PropertyPair& pair : TRY(load_properties(file_name, text)))
     last_lines[pair.key] = pair.line;
   return parse_numbered_properties(
-      file_name, text, [&](std::string_view key, std::string_view value, std::size_t line) {
+      file_name, text,
+      [&](std::string_view key, std::string_view value, std::size_t line) {
         return last_lines.find(key)->second == line ? visit(key, value) : Result<>();
-      });
+      },
+      is_known);
 }
 
 std::string property_text(std::string_view value) {

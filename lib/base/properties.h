@@ -37,19 +37,22 @@ std::string_view java_trimmed(std::string_view value);
 using NumberedPropertyVisitor =
     std::function<Result<>(std::string_view key, std::string_view value, std::size_t line)>;
 
+using IsKnownProperty = bool (*)(std::string_view key);
+
 /// Reads a file of settings whose keys may appear in messages. Calls `visit` for each pair, in
-/// order, with the trimmed value. A lone word without a dot is refused, because it is more likely
-/// the rest of a secret than a key.
+/// order, with the trimmed value. A lone word is refused unless `is_known` accepts it, because it
+/// may be the rest of a secret.
 ///
 /// Errors: as load_properties(), and those of `visit`, in the same form.
 Result<> parse_numbered_properties(std::string_view file_name, std::string_view text,
-                                   const NumberedPropertyVisitor& visit);
+                                   const NumberedPropertyVisitor& visit,
+                                   IsKnownProperty is_known = nullptr);
 
 using PropertyVisitor = std::function<Result<>(std::string_view key, std::string_view value)>;
 
 /// Like parse_numbered_properties(), but visits only the last pair of each key.
 Result<> parse_properties(std::string_view file_name, std::string_view text,
-                          const PropertyVisitor& visit);
+                          const PropertyVisitor& visit, IsKnownProperty is_known = nullptr);
 
 /// Returns the text after "KEY=" that load_properties() reads as `value`, which is UTF-8.
 std::string property_text(std::string_view value);

@@ -49,11 +49,11 @@ def test_generated_files_mean_what_they_mean_to_java(encoding):
 
 
 @contextlib.contextmanager
-def server(kind, folder, content):
+def server(kind, folder, content, *options):
     """Yields the address of a server with this file."""
     (folder / "settings").write_bytes(content)
     command = FAULTLINE, kind, "--config", "settings", "--data", "data", "--listen", "127.0.0.1:0"
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
+    with subprocess.Popen([*command, *options], stdout=subprocess.PIPE, text=True) as process:
         try:
             yield process.stdout.readline().split(" ready on ")[1].split()[0].rstrip(",:")
         finally:
@@ -122,5 +122,17 @@ def test_a_server_refuses_an_endless_file_a_directory_and_the_rest_of_a_secret(f
     limited = "prlimit", f"--as={4 << 30}", FAULTLINE
     assert "at most 4 MiB" in faultline(*command, "/dev/zero", status=2, program=limited).stderr
     assert "Is a directory" in faultline(*command, ".", status=2, timeout=30).stderr
-    errors = faultline(*command, "/dev/stdin", input="\nSECRET\n", status=2, timeout=30).stderr
+    errors = faultline(*command, "/dev/stdin", input="\nSEC.RET\n", status=2, timeout=30).stderr
     assert errors.endswith("/dev/stdin:2: expected key=value\n")
+
+
+def test_the_variable_of_a_container_keeps_its_line_ends_and_has_escapes(folder, monkeypatch):
+    monkeypatch.setenv("KAFKA_BROKER_RACK", "Z\\u00FC\\\r\n  rich\r\nword\r\na=\\\\\nb")
+    with server("broker", folder, b"", "--container") as address:
+        rack = wire.Client(address).describe(wire.BROKER, "1")["broker.rack"]
+        assert rack["value"] == "Zürich\r\nword\r\na=\\\nb"
+
+    monkeypatch.setenv("KAFKA_BROKER_RACK", "SECRET\\user")
+    errors = faultline(*COMMANDS[0], "settings", "--container", status=2, timeout=30).stderr
+    assert "KAFKA_BROKER_RACK:1: expected four hexadecimal digits" in errors
+    assert "SECRET" not in errors

@@ -9,6 +9,7 @@
 
 #include "base/properties.h"
 #include "base/text.h"
+#include "broker/config/kafka_keys.h"
 #include "harness/systems/broker/assess/input/spring.h"
 
 namespace faultline::harness::assess {
@@ -128,11 +129,13 @@ Result<SettingsFile> read_properties(std::string_view name, std::string_view tex
     if (lines[i] == "#---" || lines[i] == "!---") documents.try_emplace(i + 1);
   }
   TRY(parse_numbered_properties(
-      name, text, [&](std::string_view key, std::string_view value, std::size_t line) {
+      name, text,
+      [&](std::string_view key, std::string_view value, std::size_t line) {
         documents.lower_bound(line)->second.push_back(
             {{}, std::string(key), std::string(value), line});
         return Result<>();
-      }));
+      },
+      is_known_key));
 
   SettingsFile file{"properties"};
   for (auto& [end, statements] : documents) {
