@@ -336,7 +336,7 @@ std::string LocalCluster::properties_of(const ClusterNode& node) const {
     set(key, std::to_string(brokers < default_replication_max ? -1 : default_replication_max));
 
   for (const std::string& setting : state_.settings)
-    text += is_for_zookeeper(state_, setting) ? "" : property_text(setting) + "\n";
+    text += is_for_zookeeper(state_, setting) ? "" : setting + "\n";
   return text;
 }
 

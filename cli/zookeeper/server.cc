@@ -29,7 +29,8 @@ constexpr std::int64_t log_lines_per_second = 20;
 Result<> read_zoo_cfg(ServerConfig& config, const std::string& file) {
   return parse_properties(
       file, TRY(read_settings_text(file)),
-      [&](std::string_view key, std::string_view value) { return config.set(key, value); });
+      [&](std::string_view key, std::string_view value) { return config.set(key, value); },
+      ServerConfig::has_key);
 }
 
 /// Sets the server's id from the file `myid`. The file is optional if there is only one member.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 
+#include "base/properties.h"
 #include "base/regex.h"
 
 namespace faultline::startup {
@@ -66,9 +67,11 @@ Result<std::string> provide(const Placeholder& wanted, const SettingList& settin
   if (is_class("FileConfigProvider")) {
     if (wanted.path.empty()) return unresolved("expected ${PROVIDER:FILE:KEY}");
     const std::string text = TRY(allowed_file(machine, wanted.path, paths));
-    const SettingList file = TRY(settings_in_file(wanted.path, text));
-    if (!file.has(wanted.key)) return unresolved(wanted.path + " has no key " + wanted.key);
-    return file.value(wanted.key);
+    const std::vector<PropertyPair> pairs = TRY(load_properties(wanted.path, text));
+    const auto last =
+        std::ranges::find(pairs.rbegin(), pairs.rend(), wanted.key, &PropertyPair::key);
+    if (last == pairs.rend()) return unresolved(wanted.path + " has no key " + wanted.key);
+    return std::string(java_trimmed(last->value));
   }
   return unresolved(prefix +
                     ".class: expected EnvVarConfigProvider, FileConfigProvider or "

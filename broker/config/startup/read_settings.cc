@@ -70,7 +70,7 @@ Result<BrokerConfig> read_settings(Sources sources) {
   SettingList settings = std::move(sources.file);
   if (config.in_container) {
     TRY(read_file_variables(sources.machine));
-    add_variables(settings, sources.machine, config.warnings);
+    TRY(add_variables(settings, sources.machine, config.warnings));
   }
   for (const Setting& option : sources.options) settings.set(option);
   std::vector<std::string> errors = resolve_providers(settings, sources.machine, config.warnings);

@@ -44,10 +44,12 @@ std::string SettingList::origin(std::string_view key) const {
 Result<SettingList> settings_in_file(std::string_view name, std::string_view text) {
   SettingList settings;
   TRY(parse_numbered_properties(
-      name, text, [&](std::string_view key, std::string_view value, std::size_t line) {
+      name, text,
+      [&](std::string_view key, std::string_view value, std::size_t line) {
         settings.set({std::string(key), std::string(value), fmt::format("{}:{}", name, line)});
         return Result<>();
-      }));
+      },
+      is_known_key));
   return settings;
 }
 

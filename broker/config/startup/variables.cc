@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 
+#include "base/properties.h"
 #include "base/text.h"
 
 namespace faultline::startup {
@@ -38,15 +39,18 @@ bool is_service_link(std::string_view name, std::string_view value) {
          name.find("SERVICE_PORT") != std::string_view::npos;
 }
 
-/// The images write a value into a properties file, so its backslashes are escapes.
-std::string value_of_variable(const std::string& text) {
+/// The images write a value into a properties file, so its backslashes are escapes. Its line ends
+/// are a part of the value, unless a backslash continues the line.
+Result<std::string> value_of_variable(const std::string& name, std::string_view text) {
   std::string line = "value=";
-  bool is_escaped = false;
-  for (const char letter : text) {
-    line += letter == '\n' && !is_escaped ? std::string("\\n") : std::string(1, letter);
-    is_escaped = letter == '\\' && !is_escaped;
+  for (std::size_t size = 0; !text.empty(); text.remove_prefix(size)) {
+    size = text.starts_with("\\\r\n") ? 3 : 1;
+    if (size == 1 && text.size() > 1 && text.front() == '\\') size = 2;
+    const std::string_view piece = text.substr(0, size);
+    line += piece == "\n" || piece == "\r" ? property_text(piece) : std::string(piece);
   }
-  return settings_in_file("", line)->value("value");
+  const std::vector<PropertyPair> pairs = TRY(load_properties(name, line));
+  return std::string(java_trimmed(pairs.front().value));
 }
 
 /// Compose sets a variable to an empty text if its source is unset, so that usually means nothing.
@@ -106,12 +110,14 @@ std::optional<VariableKey> key_of_variable(std::string_view variable, std::strin
   return VariableKey{replaced(replaced(dotted, "...", "-"), "..", "_"), has_long_prefix ? 0 : 1};
 }
 
-void add_variables(SettingList& settings, const Machine& machine,
-                   std::vector<std::string>& warnings) {
+Result<> add_variables(SettingList& settings, const Machine& machine,
+                       std::vector<std::string>& warnings) {
   std::multimap<int, Setting> ranked;
   for (const auto& [variable, text] : machine.variables) {
-    if (const std::optional<VariableKey> named = key_of_variable(variable, text))
-      ranked.emplace(named->rank, Setting{named->key, value_of_variable(trimmed(text)), variable});
+    const std::optional<VariableKey> named = key_of_variable(variable, text);
+    if (!named) continue;
+    std::string value = TRY(value_of_variable(variable, trimmed(text)));
+    ranked.emplace(named->rank, Setting{named->key, std::move(value), variable});
   }
   for (auto& [rank, setting] : ranked) {
     if (setting.value.empty() && !may_be_empty(setting.key)) continue;
@@ -137,6 +143,7 @@ void add_variables(SettingList& settings, const Machine& machine,
     warnings.emplace_back(
         "KAFKA_ZOOKEEPER_PROTOCOL: the broker does not log in to ZooKeeper, and stops if it is "
         "refused there");
+  return {};
 }
 
 std::vector<FirstTopic> first_topics_of(const Machine& machine,

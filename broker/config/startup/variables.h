@@ -24,8 +24,9 @@ struct VariableKey {
 std::optional<VariableKey> key_of_variable(std::string_view variable, std::string_view value);
 
 /// Adds a setting for each variable that stands for one, whether its key is known or not.
-void add_variables(SettingList& settings, const Machine& machine,
-                   std::vector<std::string>& warnings);
+/// Errors: as load_properties().
+Result<> add_variables(SettingList& settings, const Machine& machine,
+                       std::vector<std::string>& warnings);
 
 /// Parses KAFKA_CREATE_TOPICS. A wrong entry is only a warning, as in wurstmeister's image.
 std::vector<FirstTopic> first_topics_of(const Machine& machine, std::vector<std::string>& warnings);
