@@ -39,12 +39,13 @@ constexpr std::array adopted_rows{
                {},
                limit_flush_interval},
     AdoptedKey{"share.coordinator.state.topic.replication.factor",
-               "A broker does not start if offsets.topic.replication.factor is lower, because the "
-               "state of share groups is in __consumer_offsets.",
+               "Share groups wait until __consumer_offsets, which has their state, has this many "
+               "replicas. offsets.topic.replication.factor must not be lower.",
                {},
                set_replica_count<&BrokerConfig::share_state_replication_factor>},
     AdoptedKey{"share.coordinator.state.topic.min.isr",
-               "The lowest min.insync.replicas of __consumer_offsets, when it is created.",
+               "The lowest min.insync.replicas with which __consumer_offsets is created. Share "
+               "groups are refused while it has a lower one.",
                {},
                set_replica_count<&BrokerConfig::share_state_min_isr>},
 };

@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "base/text.h"
+#include "broker/config/login_module.h"
 
 namespace faultline {
 namespace {
@@ -103,20 +104,6 @@ constexpr ConfigTable<SecuritySettings> security_table{security_keys};
 bool is_read_by_mechanism(std::string_view name) {
   return name == "sasl.jaas.config" || name == "connections.max.reauth.ms" ||
          name.starts_with("sasl.oauthbearer.");
-}
-
-/// A module of the user's own may check logins in its own way. The error does not name the module,
-/// because a malformed entry may begin with a password.
-Result<> check_login_module(std::string_view key, std::string_view entry) {
-  const std::string_view module = entry.substr(0, entry.find_first_of(" \t\r\n"));
-  const bool is_of_kafka = module.starts_with("org.apache.kafka.common.security.") ||
-                           module == "com.sun.security.auth.module.Krb5LoginModule";
-  if (is_of_kafka || !module.contains('.')) return {};
-  return Error(Errc::invalid_argument,
-               std::string(key) +
-                   ": expected a login module of Kafka, such as "
-                   "org.apache.kafka.common.security.plain.PlainLoginModule, because this broker "
-                   "loads no Java classes");
 }
 
 }  // namespace

@@ -42,13 +42,8 @@ constexpr std::array unapplied_broker_rows{
     ForeignKeys{KeyEffect::refused, "max.connections.per.ip.overrides",
                 "max.connections.per.ip is the same for all addresses"}
         .dynamic(),
-    ForeignKeys{KeyEffect::refused, "group.coordinator.rebalance.protocols",
-                "no protocol of groups can be turned off", "a list with classic and consumer",
-                has_both_protocols},
     ForeignKeys{KeyEffect::refused, "remote.log.storage.system.enable",
                 "there is no tiered storage", "false"},
-    ForeignKeys{KeyEffect::refused, "transaction.two.phase.commit.enable",
-                "there is no two-phase commit", "false"},
     ForeignKeys{KeyEffect::refused, "controller.quorum.auto.join.enable",
                 "a controller does not join the voters by itself, see `faultline quorum --help`",
                 "false"},
@@ -58,6 +53,11 @@ constexpr std::array unapplied_broker_rows{
                 "org.apache.kafka.server.share.*"},
 
     // --- keys that are harmless without effect ---
+    ForeignKeys{KeyEffect::harmless, "group.coordinator.rebalance.protocols",
+                "no protocol of groups can be turned off", "a list with classic and consumer",
+                has_both_protocols},
+    ForeignKeys{KeyEffect::harmless, "transaction.two.phase.commit.enable",
+                "there is no two-phase commit to allow", "false"},
     ForeignKeys{
         KeyEffect::harmless,
         "add.partitions.to.txn.retry.backoff.max.ms, add.partitions.to.txn.retry.backoff.ms, "

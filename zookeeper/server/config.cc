@@ -139,7 +139,14 @@ bool ServerConfig::has_key(std::string_view key) {
 Result<> ServerConfig::set(std::string_view key, std::string_view value) {
   key = without_prefix(key);
   value = without_blanks(value);
-  if (const ServerKey* applied = find_applied(key)) return set_value(*this, *applied, value);
+  if (const ServerKey* applied = find_applied(key)) {
+    TRY(set_value(*this, *applied, value));
+    // Apache ZooKeeper enforces ACLs with any other spelling, so a file must not lose them here.
+    if (applied->name == "skipACL" && skips_acl && (key != applied->name || value != "yes"))
+      return Error(Errc::invalid_argument,
+                   "skipACL: write skipACL=yes to turn all ACLs off, or remove the key");
+    return {};
+  }
   if (const ForeignKeys* row = find_unapplied(key)) {
     TRY(row->check(key, value));
     if (!row->is_usual(value)) keys_without_effect.emplace_back(key);

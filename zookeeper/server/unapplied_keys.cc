@@ -32,7 +32,7 @@ constexpr std::array unapplied_rows{
     ForeignKeys{KeyEffect::refused, "client.portUnification",
                 "this server does not support TLS on clientPort, only on secureClientPort",
                 "false, no"},
-    ForeignKeys{KeyEffect::refused, "ssl.crl, ssl.ocsp, ssl.quorum.crl, ssl.quorum.ocsp",
+    ForeignKeys{KeyEffect::refused, "ssl.crl, ssl.ocsp",
                 "this server does not support the revocation of certificates", "false, no"},
     ForeignKeys{KeyEffect::refused, "ssl.clientHostnameVerification",
                 "this server does not support checks of a client's host name", "false, no"},
@@ -95,7 +95,8 @@ constexpr std::array unapplied_rows{
         "ssl.quorum.keyStore.location, ssl.quorum.keyStore.password, "
         "ssl.quorum.keyStore.passwordPath, ssl.quorum.keyStore.type, ssl.quorum.protocol, "
         "ssl.quorum.sslProvider, ssl.quorum.trustStore.location, ssl.quorum.trustStore.password, "
-        "ssl.quorum.trustStore.passwordPath, ssl.quorum.trustStore.type, sslQuorumReloadCertFiles, "
+        "ssl.quorum.trustStore.passwordPath, ssl.quorum.trustStore.type, ssl.quorum.crl, "
+        "ssl.quorum.ocsp, sslQuorumReloadCertFiles, "
         "portUnification",
         "this only tunes SASL or TLS between servers, which are refused"},
     ForeignKeys{

@@ -164,11 +164,10 @@ std::string jaas_entry_of(const Passwords& users) {
   return users.empty() ? "" : "PlainLoginModule required" + options + ";";
 }
 
-void add_logins(SettingList& settings, const std::string& listener, const std::string& jaas,
-                const Passwords& users) {
+void add_logins(SettingList& settings, const std::string& listener,
+                std::map<std::string, std::string> entries, const Passwords& users) {
   const std::string prefix = prefix_of_listener(listener);
   const std::string key = prefix + "plain.sasl.jaas.config";
-  std::map<std::string, std::string> entries = plain_entries_in(jaas);
   settings.set_default(key, entries[in_lower_case(listener) + ".kafkaserver"]);
   settings.set_default(key, entries["kafkaserver"]);
   settings.set_default(key, jaas_entry_of(users));
@@ -207,6 +206,10 @@ Result<> check_has_protocol(const Machine& machine, const std::string& listener,
 }  // namespace
 
 Result<> add_credentials(SettingList& settings, const Machine& machine, BrokerConfig& config) {
+  // Nodes may share their variables, so a key may be for a listener that only other nodes have.
+  for (const std::string& item : words_in(settings.value("listener.security.protocol.map"), ","))
+    restore_listener_name(settings, trimmed(item.substr(0, item.find(':'))));
+
   bool has_tls = false;
   std::vector<std::string> with_logins;
   for (const auto& [listener, protocol] : listener_protocols(settings)) {
@@ -225,7 +228,8 @@ Result<> add_credentials(SettingList& settings, const Machine& machine, BrokerCo
 
   const std::string jaas = with_logins.empty() ? "" : jaas_text(machine, config.warnings);
   for (const std::string& listener : with_logins)
-    add_logins(settings, listener, jaas, TRY(bitnami_users(settings, machine, listener)));
+    add_logins(settings, listener, TRY(plain_entries_in(jaas)),
+               TRY(bitnami_users(settings, machine, listener)));
 
   // A mere controller creates the users of SCRAM for its brokers.
   const bool brokers_use_scram =

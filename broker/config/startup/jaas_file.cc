@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "broker/config/login_module.h"
 #include "broker/config/startup/setting_list.h"
 
 namespace faultline::startup {
@@ -21,7 +22,7 @@ std::size_t jaas_token_bytes(std::string_view text) {
 
 }  // namespace
 
-std::map<std::string, std::string> plain_entries_in(std::string_view text) {
+Result<std::map<std::string, std::string>> plain_entries_in(std::string_view text) {
   std::map<std::string, std::string> entries;
   std::string section;
   std::string pending;
@@ -36,6 +37,8 @@ std::map<std::string, std::string> plain_entries_in(std::string_view text) {
     const std::string statement = trimmed(pending);
     pending.clear();
     if (token == "{") section = in_lower_case(statement);
+    if (token == ";" && (section == "kafkaserver" || section.ends_with(".kafkaserver")))
+      TRY(check_login_module("the section KafkaServer of the JAAS file", statement));
     if (statement.starts_with("org.apache.kafka.common.security.plain.PlainLoginModule"))
       entries.emplace(section, statement + ";");
   }

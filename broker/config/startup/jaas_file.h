@@ -7,10 +7,13 @@
 #include <string>
 #include <string_view>
 
+#include "base/result.h"
+
 namespace faultline::startup {
 
 /// Returns the entry of PlainLoginModule in each section that has one, in the form of
 /// sasl.jaas.config. The names of the sections are in lower case.
-std::map<std::string, std::string> plain_entries_in(std::string_view text);
+/// Errors: invalid_argument, if a broker's section has a login module that is not Kafka's.
+Result<std::map<std::string, std::string>> plain_entries_in(std::string_view text);
 
 }  // namespace faultline::startup

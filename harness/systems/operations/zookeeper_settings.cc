@@ -63,6 +63,7 @@ std::map<std::string_view, std::vector<std::string>> other_zookeeper_texts() {
   return {
       {id_key, {"99"}},
       {servers_key, {""}},
+      {"skipACL", {"yes"}},
       {"clientPortAddress", {"127.0.0.1", "10.0.9.9"}},
       {"secureClientPortAddress", {"127.0.0.1"}},
       {"ssl.clientAuth", {"none", "want"}},

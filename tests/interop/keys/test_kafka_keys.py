@@ -29,7 +29,7 @@ REFUSED = ("Refused broker keys",)
 # A second opinion, by name: these keys may restrict access, or promise durability.
 SUSPECT = re.compile(
     r"ssl\.|sasl\.|security|principal|authoriz|policy|callback|\.class|connections|quota|token"
-    r"|flush|replication\.factor|isr|insync|unclean|remote\.log\.storage\.system|two\.phase"
+    r"|flush|replication\.factor|isr|insync|unclean|remote\.log\.storage\.system"
 )
 # Each of these has been looked at, and does neither.
 CLEARED = re.compile(

@@ -4,10 +4,13 @@ import re
 import shutil
 from pathlib import Path
 
+from cluster import Cluster
 from support.program import ROOT, faultline
+from wire import BROKER, SET, Client
 
 from broker import Broker
 
+INVALID_REQUEST = 42
 NOT_IN_FORCE = {
     "1": {
         "listener.name.plaintext.ssl.client.auth",
@@ -77,6 +80,14 @@ def test_config_set_says_changed_only_of_a_setting_that_takes_effect():
             printed = config(broker, "set", "broker", name, setting, status=1)
             assert fix in printed
             assert "hunter2" not in printed
+
+
+def test_a_store_is_changed_only_through_the_broker_that_can_read_it():
+    with Cluster(2) as cluster:
+        change = "listener.name.SSL.ssl.truststore.location", SET, "/nowhere"
+        client = Client(cluster.address.split(",")[0])
+        assert [client.alter(BROKER, name, change) for name in "12"] == [INVALID_REQUEST] * 2
+        assert [client.alter(BROKER, name, ("log.roll.ms", SET, "9000")) for name in "12"] == [0, 0]
 
 
 def test_a_scenario_and_an_assessment_of_our_broker_refuse_what_it_refuses(folder):

@@ -76,6 +76,7 @@ def test_harmless_keys_are_accepted_and_unknown_ones_are_not(apache_keys, folder
         "audit.enable=true",
         "db.autocreate=false",
         "oraclePath=a",
+        "skipACL=true",
         "group.1=1:2",
     ],
 )
@@ -87,6 +88,7 @@ def test_a_value_that_asks_for_nothing_is_accepted(folder):
     assert "maxSessions" in complaint(
         "sslQuorum=False",
         "forceSync=yes",
+        "skipACL=false",
         "DigestAuthenticationProvider.enabled=true",
         "authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider",
         "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",

@@ -1,6 +1,7 @@
 // Handles the requests that members send to join a group, stay in it and leave it.
 #include <utility>
 
+#include "broker/config/share_state.h"
 #include "broker/coordinator/group_coordinator.h"
 #include "broker/metadata/features.h"
 #include "broker/server/handlers/authorization.h"
@@ -124,7 +125,9 @@ Outcome<protocol::ShareGroupHeartbeatResponse> share_group_heartbeat(
   TRY(group::check_heartbeat(request));
   Outcome<protocol::ShareGroupHeartbeatResponse> response;
   const auto decision = [&](GroupMachine& machine, Step& step) {
-    const Outcome<> served = check_share_groups(call);
+    Outcome<> served = check_share_groups(call);
+    if (served && request.member_epoch >= 0)
+      served = check_share_state_topic(call.context.broker.config(), call.context.broker.image());
     response = served ? machine.share_heartbeat(step, request, client_of(call)) : served.error();
     charge_assignment(call, response);
   };

@@ -5,7 +5,9 @@
 #pragma once
 
 #include <algorithm>
+#include <map>
 #include <string>
+#include <utility>
 
 #include "broker/config/data_directories.h"
 #include "broker/config/stored_keys.h"
@@ -35,6 +37,15 @@ inline metadata::ConfigValues values_after(
   return values;
 }
 
+template <class Resource>
+bool names_local_files(const Resource& resource) {
+  return static_cast<metadata::ConfigScope>(resource.resource_type) ==
+             metadata::ConfigScope::broker &&
+         std::ranges::any_of(resource.configs, [](const auto& config) {
+           return is_store_of_listener(config.name) || config.name == controller::cordoned_key;
+         });
+}
+
 /// Checks the settings that only this broker can check. Errors: invalid_argument.
 template <class Resource>
 Result<> check_own_settings(Broker& broker, const Resource& own) {
@@ -47,37 +58,51 @@ Result<> check_own_settings(Broker& broker, const Resource& own) {
   return broker.tls().check(values);
 }
 
+/// Checks the stores and directories that a request sets for one broker. As in Kafka, a request for
+/// a store must go to that broker, since no other can read it. Errors: invalid_argument.
+template <class Resource>
+Result<> check_before_forwarding(Broker& broker, const Resource& resource) {
+  const auto scope = static_cast<metadata::ConfigScope>(resource.resource_type);
+  if (scope != metadata::ConfigScope::broker || resource.resource_name.empty()) return {};
+  if (resource.resource_name == std::to_string(broker.node_id()))
+    return names_local_files(resource) ? check_own_settings(broker, resource) : Result<>();
+
+  for (const auto& [key, value] : values_after({}, resource)) {
+    if (is_store_of_listener(key))
+      return Error(Errc::invalid_argument,
+                   key + ": send this request to the broker that it is for");
+  }
+  return {};
+}
+
 /// Requires: the caller is authorized to alter every resource in the request, because an error
 /// reveals which files exist on this machine.
 template <class Request>
 client::ResponseTo<Request> forward_settings(HandlerContext context, const Request& request) {
-  ListenerTls& tls = context.broker.tls();
-  const std::string own_name = std::to_string(context.broker.node_id());
-  const auto is_own = [&](const auto& resource) {
-    return static_cast<metadata::ConfigScope>(resource.resource_type) ==
-               metadata::ConfigScope::broker &&
-           resource.resource_name == own_name;
-  };
-  const auto own = std::ranges::find_if(request.resources, is_own);
-  if (own == request.resources.end() || std::ranges::none_of(own->configs, [](const auto& config) {
-        return is_store_of_listener(config.name) || config.name == controller::cordoned_key;
-      }))
+  if (std::ranges::none_of(request.resources,
+                           [](const auto& one) { return names_local_files(one); }))
     return forward(context, request);
 
-  if (const Result<> checked = check_own_settings(context.broker, *own); !checked) {
-    Request others = request;
-    std::erase_if(others.resources, is_own);
-    client::ResponseTo<Request> response = forward(context, others);
-    auto& result = response.responses.emplace_back();
-    result.resource_type = own->resource_type;
-    result.resource_name = own_name;
-    result.error_code = ErrorCode::invalid_request;
-    result.error_message = checked.error().detail;
-    return response;
-  }
+  // Each resource is checked once. The controller refuses one that is named twice.
+  std::map<std::pair<std::int8_t, std::string>, Result<>> checked;
+  Request accepted = request;
+  std::erase_if(accepted.resources, [&](const auto& resource) {
+    const auto [entry, is_new] =
+        checked.try_emplace({resource.resource_type, resource.resource_name});
+    if (is_new) entry->second = check_before_forwarding(context.broker, resource);
+    return entry->second.has_error();
+  });
 
-  client::ResponseTo<Request> response = forward(context, request);
-  tls.refresh();
+  client::ResponseTo<Request> response = forward(context, accepted);
+  for (const auto& [resource, outcome] : checked) {
+    if (outcome) continue;
+    auto& result = response.responses.emplace_back();
+    result.resource_type = resource.first;
+    result.resource_name = resource.second;
+    result.error_code = ErrorCode::invalid_request;
+    result.error_message = outcome.error().detail;
+  }
+  context.broker.tls().refresh();
   return response;
 }
 

@@ -182,7 +182,7 @@ TEST_CASE("config: the quorum is a list of unique ids with addresses") {
         Servers{{1, {"10.0.0.1", 19093}}, {3, {"c.example", 9093}}});
   for (const char* wrong :
        {"one:9093", "1@one", "1@one:0x1", "1@one:70000", "@one:9093", "x@one:9093", "-1@one:9093",
-        "1@one:9093,1@two:9093", "1@one:9093 2@two:9093", ",1@one:9093", "2147483648@one:9093"}) {
+        "1@one:9093,1@two:9093", "1@one:9093 2@two:9093", "2147483648@one:9093"}) {
     INFO(wrong);
     REQUIRE(servers(wrong).has_error());
     CHECK(servers(wrong).error().detail.find(

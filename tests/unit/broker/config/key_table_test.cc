@@ -6,6 +6,8 @@
 
 #include "broker/config/internal_topics.h"
 #include "broker/config/kafka_keys.h"
+#include "broker/config/share_state.h"
+#include "broker/config/startup/jaas_file.h"
 #include "broker/config/startup/read_settings.h"
 #include "broker/config/stored_keys.h"
 #include "broker/config/unapplied_keys.h"
@@ -131,6 +133,42 @@ TEST_CASE("keys: what is asked for the state of share groups holds for __consume
   };
   CHECK(minimum("share.coordinator.state.topic.min.isr=2") == "2");
   CHECK(minimum("share.coordinator.state.topic.min.isr=1\nmin.insync.replicas=2") == "inherited");
+}
+
+TEST_CASE("keys: share groups are not served while an older __consumer_offsets is less durable") {
+  const auto error = [](const std::string& setting, const char* minimum) {
+    const std::string name(metadata::offsets_topic);
+    metadata::ClusterImage image;
+    metadata::PartitionRecord partition;
+    partition.topic_id = Uuid::of(1, 2);
+    partition.replicas = {1, 2};
+    REQUIRE(image.apply(metadata::TopicRecord{partition.topic_id, name}));
+    REQUIRE(image.apply(partition));
+    REQUIRE(image.apply(metadata::ConfigRecord{metadata::ConfigScope::topic, name,
+                                               "min.insync.replicas", minimum}));
+    const BrokerConfig config = *started_with(
+        "controller.quorum.voters=1@a:1,2@b:1\ncontroller.listeners=a:1\nshare.coordinator.state."
+        "topic." +
+        setting);
+    const Outcome<> checked = check_share_state_topic(config, image);
+    return checked ? protocol::ErrorCode::none : checked.error().code;
+  };
+  CHECK(error("replication.factor=2", "1") == protocol::ErrorCode::none);
+  CHECK(error("replication.factor=3", "1") == protocol::ErrorCode::coordinator_not_available);
+  CHECK(error("min.isr=2", "1") == protocol::ErrorCode::invalid_request);
+  CHECK(error("min.isr=2", "2") == protocol::ErrorCode::none);
+}
+
+TEST_CASE("keys: a JAAS file is refused if a broker's section has a foreign login module") {
+  const std::string own = " { com.example.Own required; };";
+  CHECK(startup::plain_entries_in("Client" + own));
+  CHECK_FALSE(startup::plain_entries_in("KafkaServer" + own));
+  CHECK_FALSE(startup::plain_entries_in("outside.KafkaServer" + own));
+}
+
+TEST_CASE("keys: a variable may be for a listener that only other nodes have") {
+  const VariableTexts variables{{"KAFKA_LISTENER_NAME_SASL_SSL_SSL_CLIENT_AUTH", "required"}};
+  CHECK(started_with("listener.security.protocol.map=SASL_SSL:SASL_SSL", variables, true));
 }
 
 TEST_CASE("keys: the interval of Kafka's flush scheduler is the default of flush.ms") {
