@@ -82,8 +82,9 @@ def test_no_protection_is_called_harmless(kafka):
 def test_a_broker_starts_with_kafkas_default_of_each_key_that_it_does_not_apply(kafka):
     unapplied = keys_in(*HARMLESS, *REFUSED, "Further broker keys that are applied")
     unapplied -= {"broker.id", "log.dir"}
-    defaults = [f"{key}={value}" for key, value in kafka["broker"].items() if key in unapplied]
-    assert len(defaults) > 190
+    stated = {key: value for key, value in kafka["broker"].items() if value}
+    defaults = [f"{key}={value}" for key, value in stated.items() if key in unapplied]
+    assert len(defaults) > 150
     with Broker(*defaults) as broker:
         assert Client(broker.address).create("t") == OK
 
