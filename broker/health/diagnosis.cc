@@ -568,6 +568,17 @@ void check_access(const Observation& seen, Problems& problems) {
   }
 }
 
+/// Another problem is the likely cause of a failed check, and forbids "healthy" by itself.
+void check_failed_requests(const Observation& seen, Problems& problems) {
+  if (seen.failed.empty() || !problems.empty()) return;
+  problems.push_back({"failed_check",
+                      Severity::warning,
+                      fmt::format("the command could not check {}", fmt::join(seen.failed, ", ")),
+                      "run it again; if this lasts, read the brokers' logs",
+                      {},
+                      {}});
+}
+
 }  // namespace
 
 std::vector<Problem> diagnose(const Observation& seen) {
@@ -589,6 +600,7 @@ std::vector<Problem> diagnose(const Observation& seen) {
   check_elections(seen, problems);
   check_quorum_ports(seen, problems);
   check_tls(seen, problems);
+  check_failed_requests(seen, problems);
 
   Problems ordered;
   for (const Severity severity : {Severity::critical, Severity::warning})

@@ -54,8 +54,14 @@ class Observer {
   bool checked(const char* check, const client::ClientResult<Value>& result) {
     if (result) return true;
     seen_.not_checked.try_emplace(check, to_string(result.error()));
-    if (result.error().code == protocol::ErrorCode::cluster_authorization_failed)
+    const ClientError& error = result.error();
+    const bool is_unsupported = error.transport == Errc::unsupported ||
+                                error.code == protocol::ErrorCode::unsupported_version;
+    if (error.code == protocol::ErrorCode::cluster_authorization_failed) {
       seen_.denied.insert(check);
+    } else if (!is_unsupported) {
+      seen_.failed.insert(check);
+    }
     return false;
   }
 

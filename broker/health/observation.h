@@ -52,6 +52,8 @@ struct Observation {
   std::map<std::string, std::string> not_checked;
   /// The checks among those for which this client lacks a right on the cluster.
   std::set<std::string> denied;
+  /// The checks among those whose request the cluster serves, but which ended with another error.
+  std::set<std::string> failed;
   /// A sentence for each right that this client lacks on topics or transactional ids.
   std::vector<std::string> missing_rights;
   /// The error, if the brokers have not told whether `topics` has all topics.

@@ -78,6 +78,8 @@ TEST_CASE("health: a denied check is a problem, and a check that is not served i
   health::Observation seen = healthy_cluster();
   seen.not_checked["the metadata quorum"] = "some error";
   CHECK(problems_in(seen).empty());
+  seen.failed = {"the metadata quorum"};
+  CHECK(problems_in(seen) == "failed_check; ");
   seen.denied = {"the metadata quorum"};
   CHECK(problems_in(seen) == "access_denied; ");
 }
