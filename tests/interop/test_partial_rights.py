@@ -108,6 +108,19 @@ def test_the_only_copy_is_not_given_up_unknowingly(cluster):
     assert "the only complete copy of orders-0" in cluster.run("ops", "unregister 2 --force").stderr
 
 
+def test_the_commands_of_a_local_cluster_know_of_hidden_topics(cluster):
+    cluster.files["admin"].write_text(cluster.files["ops"].read_text())
+    assert cluster.control("status --json").json["leaderless"] is None
+    for line in ("remove 2", "remove 2 --force", "restart 2"):
+        assert "lacks Describe" in cluster.control(line, 1).stderr, line
+    assert len(cluster.control("status --json").json["nodes"]) == 2
+
+
+def test_a_plan_needs_the_right_to_see_cordons(cluster):
+    cluster.add_user("mover", "--cluster --operation Alter", "--topic * --operation Describe")
+    cluster.wait_for("mover", "reassign balance", 1, "to see which brokers are cordoned")
+
+
 def test_a_user_who_gets_no_total_needs_a_right_on_every_possible_topic(cluster):
     cluster.add_user(
         "monitor",
