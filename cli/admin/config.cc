@@ -6,6 +6,8 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/admin/admin_command.h"
+#include "cli/admin/removed_settings.h"
+#include "cli/admin/stored_settings.h"
 #include "cli/common/print_line.h"
 #include "reports/json_text.h"
 
@@ -101,8 +103,9 @@ ExitCode config(const ConfigOptions& options) {
           return ExitCode::ok;
         }
         const std::vector<ConfigChange> changes = TRY(parse_changes(options));
+        TRY(check_removed_settings(cluster, resource, changes));
         TRY(cluster.admin.change_configs(resource, changes, cluster.deadline()));
-        print_line(stdout, "changed {} {}", options.kind, options.name);
+        print_stored_settings(options, resource, changes);
         for (const ConfigChange& change : changes) {
           if (change.name == "errors.deadletterqueue.topic.name" &&
               !change.value.value_or("").empty())

@@ -20,10 +20,8 @@ Result<client::Properties> read_client_properties(Env& env, const std::string& p
   if (path.empty()) return properties;
   const Result<std::string> text = env.secrets.read_file(path);
   if (!text) return Error(Errc::invalid_argument, "--command-config: " + to_string(text.error()));
-  TRY(parse_properties(path, *text, [&](std::string_view key, std::string_view value) {
-    properties.insert_or_assign(std::string(key), value);
-    return Result<>();
-  }));
+  for (const PropertyPair& pair : TRY(load_properties(path, *text)))
+    properties.insert_or_assign(pair.key, java_trimmed(pair.value));
   return properties;
 }
 
@@ -102,8 +100,11 @@ ExitCode ClientSession::usage(std::string_view message) const {
 
 Result<std::pair<std::string, std::string>> parse_setting(std::string_view text) {
   const std::size_t equals = text.find('=');
+  // The error does not quote the text, because it may have a password.
   if (equals == 0 || equals == std::string_view::npos) {
-    return Error(Errc::invalid_argument, "expected NAME=VALUE, got '" + std::string(text) + "'");
+    return Error(Errc::invalid_argument,
+                 fmt::format("expected NAME=VALUE, got a setting without {}",
+                             equals == 0 ? "a name" : "'='"));
   }
   return std::pair(std::string(text.substr(0, equals)), std::string(text.substr(equals + 1)));
 }
