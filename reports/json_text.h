@@ -7,8 +7,8 @@
 
 namespace faultline::reports {
 
-/// Serializes `json` so that a terminal shows it as text. Malformed UTF-8 is replaced as by
-/// well_formed(). `indent` is the number of spaces per level, or -1 for a single line.
+/// Serializes `json` so that a terminal shows it as text, and replaces bytes that are not valid
+/// UTF-8. `indent` is the number of spaces per level, or -1 for a single line.
 std::string json_text(const nlohmann::ordered_json& json, int indent = -1);
 
 }  // namespace faultline::reports

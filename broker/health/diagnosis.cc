@@ -543,8 +543,9 @@ void check_access(const Observation& seen, Problems& problems) {
          Severity::warning,
          fmt::format("this client may not check {}, so it is not known whether a node may stop",
                      fmt::join(seen.denied, ", ")),
-         "log in as a user with Describe on the cluster and its topics; if you have just set "
-         "authorizer.class.name, add the ACLs of your clients before you restart another node",
+         "log in as a user with Describe on the cluster, and with Describe and DescribeConfigs on "
+         "all topics; if you have just set authorizer.class.name, add the ACLs of your clients "
+         "before you restart another node",
          {},
          {}});
   } else if (!seen.missing_rights.empty()) {

@@ -55,11 +55,9 @@ class Observer {
     if (result) return true;
     seen_.not_checked.try_emplace(check, to_string(result.error()));
     const ClientError& error = result.error();
-    const bool is_unsupported = error.transport == Errc::unsupported ||
-                                error.code == protocol::ErrorCode::unsupported_version;
     if (error.code == protocol::ErrorCode::cluster_authorization_failed) {
       seen_.denied.insert(check);
-    } else if (!is_unsupported) {
+    } else if (!is_unserved(error)) {
       seen_.failed.insert(check);
     }
     return false;
@@ -224,8 +222,12 @@ class Observer {
                                      hidden->resource_name);
 
     for (const auto& topic : response->results) {
-      if (topic.error_code != protocol::ErrorCode::none)
+      // A topic may have been deleted meanwhile.
+      const bool is_gone = topic.error_code == protocol::ErrorCode::unknown_topic_or_partition;
+      if (topic.error_code != protocol::ErrorCode::none) {
         seen_.not_checked.try_emplace(min_isr_key, to_string(topic.error_code));
+        if (!is_gone) seen_.failed.insert(min_isr_key);
+      }
       for (const auto& entry : topic.configs) {
         if (entry.name == min_isr_key)
           seen_.min_isr[topic.resource_name] =
@@ -306,6 +308,11 @@ class Observer {
 };
 
 }  // namespace
+
+bool is_unserved(const ClientError& error) {
+  return error.transport == Errc::unsupported ||
+         error.code == protocol::ErrorCode::unsupported_version;
+}
 
 client::ClientResult<Observation> observe(client::Admin& admin,
                                           const std::function<Time()>& deadline) {

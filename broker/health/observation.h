@@ -60,6 +60,9 @@ struct Observation {
   std::optional<std::string> unknown_total;
 };
 
+/// Returns whether the server does not serve the request, rather than that the request has failed.
+bool is_unserved(const client::ClientError& error);
+
 /// Queries the cluster's health. `deadline` returns the deadline for an operation that begins now.
 /// Suspends. Errors: no broker has sent its metadata.
 client::ClientResult<Observation> observe(client::Admin& admin,

@@ -116,6 +116,7 @@ void ask_for_tls(client::Cluster& cluster, const std::function<Time()>& deadline
     const auto response = cluster.call(broker, request, {.deadline = until});
     if (!response) {
       note_unchecked(seen, broker, to_string(response.error()));
+      if (!is_unserved(response.error())) seen.failed.insert("the key stores and trust stores");
       continue;
     }
     expected.insert(broker);

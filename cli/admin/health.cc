@@ -9,8 +9,8 @@
 #include "broker/health/advice.h"
 #include "broker/health/diagnosis.h"
 #include "broker/health/left_out.h"
+#include "cli/common/json_with_names.h"
 #include "cli/common/print_line.h"
-#include "reports/json_text.h"
 #include "zookeeper/health/ensemble_health.h"
 
 namespace faultline::cli {
@@ -97,7 +97,7 @@ void print_health_json(const HealthReport& report) {
     json["advice"].push_back(
         {{"id", advice.id}, {"what", advice.what}, {"fix", advice.fix}, {"topics", advice.topics}});
   json["not_checked"] = report.not_checked;
-  fmt::print("{}\n", reports::json_text(json, 2));
+  fmt::print("{}\n", json_with_names(json, 2));
 }
 
 std::vector<reports::TestCase> health_cases(const HealthOptions& options,
@@ -127,7 +127,7 @@ ExitCode conclude_health(const HealthOptions& options, const HealthReport& repor
 }
 
 ExitCode health_is_unknown(const HealthOptions& options, const std::string& why) {
-  fmt::print("{}\n", options.json ? reports::json_text({{"status", "unknown"}, {"error", why}}, 2)
+  fmt::print("{}\n", options.json ? json_with_names({{"status", "unknown"}, {"error", why}}, 2)
                                   : "unknown: " + printable(why));
   const reports::TestCase only{
       .name = "problems", .status = reports::TestCase::Status::error, .message = printable(why)};

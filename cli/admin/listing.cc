@@ -6,8 +6,8 @@
 #include <cctype>
 
 #include "base/check.h"
+#include "cli/common/json_with_names.h"
 #include "cli/common/table.h"
-#include "reports/json_text.h"
 
 namespace faultline::cli {
 namespace {
@@ -15,9 +15,9 @@ namespace {
 using nlohmann::ordered_json;
 
 std::string cell_text(const ordered_json& cell) {
-  if (cell.empty() || (cell.is_string() && cell.get_ref<const std::string&>().empty())) return "-";
+  if (cell.empty()) return "";
   if (cell.is_string()) return cell.get<std::string>();
-  if (cell.is_primitive()) return reports::json_text(cell);
+  if (cell.is_primitive()) return json_with_names(cell);
   std::vector<std::string> parts;
   for (const auto& item : cell.items()) {
     parts.push_back((cell.is_object() ? cell_text(item.key()) + ":" : "") +
@@ -35,7 +35,7 @@ void Listing::add(const std::vector<ordered_json>& cells) {
 }
 
 void Listing::print(bool json) const {
-  if (json) return fmt::print("{}\n", reports::json_text(rows_, 2));
+  if (json) return fmt::print("{}\n", json_with_names(rows_, 2));
   std::vector<std::string> heads = keys_;
   for (std::string& head : heads) {
     for (char& letter : head)
@@ -47,7 +47,7 @@ void Listing::print(bool json) const {
   for (const ordered_json& row : rows_) {
     std::vector<std::string> cells;
     for (const ordered_json& cell : row) cells.push_back(cell_text(cell));
-    table.add(std::move(cells));
+    table.add_marking_empty(std::move(cells));
   }
   table.print();
 }
@@ -58,7 +58,7 @@ void Listing::print_with(const std::vector<std::pair<std::string, Listing>>& det
   if (json) {
     ordered_json whole = rows_.front();
     for (const auto& [name, listing] : details) whole[name] = listing.rows_;
-    return fmt::print("{}\n", reports::json_text(whole, 2));
+    return fmt::print("{}\n", json_with_names(whole, 2));
   }
 
   print(false);

@@ -1,7 +1,7 @@
 // Listing: rows that are put together once, and printed as a table for people or as JSON for
 // programs.
 //
-// Clients choose strings such as group ids and client ids. Table and reports::json_text() escape
+// Clients choose strings such as group ids and client ids. Table and json_with_names() escape
 // them, so that they cannot control the operator's terminal.
 #pragma once
 

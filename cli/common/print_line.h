@@ -1,5 +1,5 @@
 // Prints a line of text that may hold a name which a client has chosen. The whole line is escaped,
-// so no argument can be forgotten. Table does the same for its cells, and reports::json_text() for
+// so no argument can be forgotten. Table does the same for its cells, and json_with_names() for
 // JSON.
 #pragma once
 

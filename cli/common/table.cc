@@ -20,6 +20,14 @@ void Table::add(std::vector<std::string> cells) {
   rows_.push_back(std::move(cells));
 }
 
+void Table::add_marking_empty(std::vector<std::string> cells) {
+  add(std::move(cells));
+  for (std::string& cell : rows_.back()) {
+    if (cell == "-") cell = "\\x2d";
+    if (cell.empty()) cell = "-";
+  }
+}
+
 void Table::print() const {
   std::vector<std::size_t> widths(rows_.front().size(), 0);
   for (const auto& row : rows_) {

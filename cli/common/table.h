@@ -14,6 +14,8 @@ class Table {
   /// Adds a row, and escapes its cells (base/names/printable.h). Requires: there is one cell per
   /// column.
   void add(std::vector<std::string> cells);
+  /// Like add(), but shows an empty cell as "-", and escapes a cell that is "-" itself.
+  void add_marking_empty(std::vector<std::string> cells);
   /// Prints the table to stdout.
   void print() const;
 

@@ -171,6 +171,8 @@ def test_similar_names_stay_different(tmp_path, log_format):
             broker.run("quota", "set", *entity, "producer_byte_rate=1000000")
         quotas = json.loads(broker.run("quota", "describe", "--json"))
         assert len({row["user"] for row in quotas}) == 2
+        broker.run("quota", "set", "--client-id", "-", "producer_byte_rate=1000000")
+        assert "\\x2d" in broker.run("quota", "describe")
 
 
 def test_a_command_that_health_prints_can_be_pasted(tmp_path):
