@@ -8,8 +8,8 @@
 #include "cli/admin/admin_command.h"
 #include "cli/admin/removed_settings.h"
 #include "cli/admin/stored_settings.h"
+#include "cli/common/json_with_names.h"
 #include "cli/common/print_line.h"
-#include "reports/json_text.h"
 
 namespace faultline::cli {
 namespace {
@@ -69,7 +69,7 @@ void print(const std::vector<ConfigEntry>& entries, bool json) {
          {"read_only", entry.read_only},
          {"sensitive", entry.sensitive}});
   }
-  if (json) fmt::print("{}\n", reports::json_text(list, 2));
+  if (json) fmt::print("{}\n", json_with_names(list, 2));
   if (!json && entries.empty()) fmt::print(stderr, "nothing is set there\n");
 }
 

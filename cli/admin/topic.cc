@@ -9,8 +9,8 @@
 #include "cli/admin/admin_command.h"
 #include "cli/admin/removed_settings.h"
 #include "cli/admin/topic_compaction.h"
+#include "cli/common/json_with_names.h"
 #include "cli/common/print_line.h"
-#include "reports/json_text.h"
 
 namespace faultline::cli {
 namespace {
@@ -56,7 +56,7 @@ class TopicCommand {
       json.push_back(
           {{"topic", name}, {"id", to_string(topic.id)}, {"partitions", topic.partitions.size()}});
     }
-    if (options_.json) fmt::print("{}\n", reports::json_text(json, 2));
+    if (options_.json) fmt::print("{}\n", json_with_names(json, 2));
     note_if_incomplete(listing.completeness);
     return {};
   }
@@ -117,7 +117,7 @@ class TopicCommand {
         json["overrides"][entry.name] = *entry.value;
     }
 
-    fmt::print("{}\n", reports::json_text(json, 2));
+    fmt::print("{}\n", json_with_names(json, 2));
   }
 
   ClientResult<> remove() {

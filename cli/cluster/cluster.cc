@@ -296,9 +296,19 @@ Result<> signal(const ClusterOptions& options, Result<> (LocalCluster::*send)(st
   return {};
 }
 
+/// Returns whether the brokers have shown all topics, or false if none responds. Errors: closed if
+/// a topic is hidden, because it is then unknown whether a broker is in sync.
+Result<bool> sees_all_topics(const LocalCluster& cluster) {
+  const ClusterView view =
+      look_at_cluster(cluster.informants(), status_timeout_ms, cluster.client_file());
+  if (!view.hidden.empty()) return Error(Errc::closed, view.hidden);
+  return view.failure_reason.empty();
+}
+
 Result<> restart(const ClusterOptions& options) {
   const std::unique_ptr<LocalCluster> cluster = TRY(LocalCluster::open(options.directory));
-  TRY(cluster->node(options.node));
+  const bool is_broker = TRY(cluster->node(options.node))->is_broker;
+  const bool is_checked = !is_broker || TRY(sees_all_topics(*cluster));
   TRY(stop(*cluster, {options.node}, options.timeout_ms));
   TRY(cluster->start({options.node}));
   if (cluster->state().is_cut_off(options.node)) {
@@ -307,12 +317,8 @@ Result<> restart(const ClusterOptions& options) {
   }
   TRY(cluster->wait_ready({options.node}, options.timeout_ms));
   TRY(cluster->wait_in_sync(options.node, options.timeout_ms));
-  if (TRY(cluster->node(options.node))->is_broker) {
-    const ClusterView view =
-        look_at_cluster(cluster->informants(), status_timeout_ms, cluster->client_file());
-    if (!view.hidden.empty())
-      return Error(Errc::closed, "the node runs, but is not known to be in sync: " + view.hidden);
-  }
+  if (!is_checked && !TRY(sees_all_topics(*cluster)))
+    return Error(Errc::timed_out, "the node runs, but no broker reports whether it is in sync");
   fmt::print("node {} serves\n", options.node);
   return {};
 }

@@ -11,9 +11,9 @@
 #include <nlohmann/json.hpp>
 
 #include "base/text.h"
+#include "cli/common/json_with_names.h"
 #include "cli/common/print_line.h"
 #include "cli/common/table.h"
-#include "reports/json_text.h"
 #include "runtime/asio/real_world.h"
 #include "zookeeper/client/client.h"
 #include "zookeeper/client/connect_string.h"
@@ -60,7 +60,7 @@ std::string cell_of(const Json& value) {
   if (value.is_array())
     return fmt::format("{}", fmt::join(value.get<std::vector<std::string>>(), ", "));
   if (value.is_string()) return value.get<std::string>();
-  return value.is_null() ? "-" : reports::json_text(value);
+  return value.is_null() ? "-" : json_with_names(value);
 }
 
 class ZnodeCommand {
@@ -102,7 +102,7 @@ class ZnodeCommand {
   }
 
   void print(const Json& json, const std::string& text) const {
-    fmt::print("{}\n", options_.json ? reports::json_text(json) : printable(text));
+    fmt::print("{}\n", options_.json ? json_with_names(json) : printable(text));
     std::fflush(stdout);
   }
 
@@ -198,7 +198,7 @@ class ZnodeCommand {
 
     json["data"] = read.data ? Json(bytes) : Json();
     // JSON strings can hold only UTF-8, so other data is also printed in hexadecimal.
-    if (Json::parse(reports::json_text(json["data"])) != json["data"])
+    if (Json::parse(json_with_names(json["data"])) != json["data"])
       json["data_hex"] = fmt::format("{:02x}", fmt::join(as_bytes(bytes), ""));
 
     options_.json ? print(json, "") : table.print();

@@ -110,10 +110,12 @@ def test_the_only_copy_is_not_given_up_unknowingly(cluster):
 
 def test_the_commands_of_a_local_cluster_know_of_hidden_topics(cluster):
     cluster.files["admin"].write_text(cluster.files["ops"].read_text())
-    assert cluster.control("status --json").json["leaderless"] is None
+    before = cluster.control("status --json").json
+    assert before["leaderless"] is None
     for line in ("remove 2", "remove 2 --force", "restart 2"):
         assert "lacks Describe" in cluster.control(line, 1).stderr, line
-    assert len(cluster.control("status --json").json["nodes"]) == 2
+    after = cluster.control("status --json").json
+    assert [node["pid"] for node in after["nodes"]] == [node["pid"] for node in before["nodes"]]
 
 
 def test_a_plan_needs_the_right_to_see_cordons(cluster):
