@@ -54,8 +54,12 @@ class Observer {
   bool checked(const char* check, const client::ClientResult<Value>& result) {
     if (result) return true;
     seen_.not_checked.try_emplace(check, to_string(result.error()));
-    if (result.error().code == protocol::ErrorCode::cluster_authorization_failed)
+    const ClientError& error = result.error();
+    if (error.code == protocol::ErrorCode::cluster_authorization_failed) {
       seen_.denied.insert(check);
+    } else if (!is_unserved(error)) {
+      seen_.failed.insert(check);
+    }
     return false;
   }
 
@@ -218,8 +222,12 @@ class Observer {
                                      hidden->resource_name);
 
     for (const auto& topic : response->results) {
-      if (topic.error_code != protocol::ErrorCode::none)
+      // A topic may have been deleted meanwhile.
+      const bool is_gone = topic.error_code == protocol::ErrorCode::unknown_topic_or_partition;
+      if (topic.error_code != protocol::ErrorCode::none) {
         seen_.not_checked.try_emplace(min_isr_key, to_string(topic.error_code));
+        if (!is_gone) seen_.failed.insert(min_isr_key);
+      }
       for (const auto& entry : topic.configs) {
         if (entry.name == min_isr_key)
           seen_.min_isr[topic.resource_name] =
@@ -300,6 +308,11 @@ class Observer {
 };
 
 }  // namespace
+
+bool is_unserved(const ClientError& error) {
+  return error.transport == Errc::unsupported ||
+         error.code == protocol::ErrorCode::unsupported_version;
+}
 
 client::ClientResult<Observation> observe(client::Admin& admin,
                                           const std::function<Time()>& deadline) {
