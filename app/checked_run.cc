@@ -1,5 +1,7 @@
 #include "app/checked_run.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 
 #include "app/check/disturbance.h"
@@ -9,6 +11,7 @@
 #include "app/plan/planned_run.h"
 #include "app/prepare.h"
 #include "app/stack_trace.h"
+#include "harness/report/real_run.h"
 #include "sim/process/copies.h"
 
 namespace faultline::harness {
@@ -135,6 +138,14 @@ std::vector<TurnResult> results_of_turns(const TracedApp& application, const App
   return results;
 }
 
+void keep_failure_in_real_time(const RunResult& run) {
+  if (const Result<std::string> folder = keep_history_and_logs(run)) {
+    fmt::print(stderr, "\nThe history and the logs of a failed run are in {}\n", *folder);
+  } else {
+    fmt::print(stderr, "\nThe logs of a failed run are not kept: {}\n", folder.error().detail);
+  }
+}
+
 }  // namespace
 
 CheckedRun run_and_check(const Scenario& scenario, std::uint64_t seed, const KeptFiles& kept,
@@ -154,7 +165,8 @@ CheckedRun run_and_check(const Scenario& scenario, std::uint64_t seed, const Kep
   const Applications* applications = nullptr;
   setting.on_deployed = [&](Run&, Applications& deployed) { applications = &deployed; };
   const sim::World* world = nullptr;
-  RunOptions options{.on_built = [&](sim::World& built, Deployment&) { world = &built; }};
+  RunOptions options{.keep_trace = !can_replay(scenario),
+                     .on_built = [&](sim::World& built, Deployment&) { world = &built; }};
   options.on_injection = [&](const FaultSpec& fault, const std::string&) {
     injected.emplace(fault.id, world->now() - Time{});
     const Reached* request = applications->last_reached(fault.when);
@@ -193,6 +205,7 @@ CheckedRun run_and_check(const Scenario& scenario, std::uint64_t seed, const Kep
   // A dependency that does not start again is no finding about the application.
   result.findings = findings_of(run, result);
   if (!result.findings.empty()) result.severity = run.outcome;
+  if (!result.findings.empty() && !can_replay(scenario)) keep_failure_in_real_time(run);
   result.hash = run.hash;
   result.starts = sim::process::take_start_counts();
   result.diverges_from_copy = sim::process::has_any_copy_failed();

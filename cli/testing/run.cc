@@ -285,6 +285,11 @@ Result<std::vector<RunInput>> load_inputs(const RunOptions& options,
           !real)
         input = real.error();
     }
+    if (input && (options.twice || options.shrink) && !can_replay(input->scenario))
+      input = Error(
+          Errc::invalid_argument,
+          file.path +
+              ": a run with real_time = true does not replay, so --twice and --shrink cannot work");
     if (input) {
       inputs.push_back(
           {file.path, *input, seeds.value_or(harness::SeedRange{input->seed, input->seed})});
@@ -385,6 +390,7 @@ std::optional<RunTotals> run_variants(const RunOptions& options, RunInput& input
     totals.emplace(
         RunTotals{harness::Campaign(input.failure.scenario), seconds, of_variant->interrupted});
     if (of_variant->campaign.size() > 0) totals->campaign.add(of_variant->campaign.report(1));
+    totals->real_seeds = std::move(of_variant->real_seeds);
     totals->campaign.interrupt(1 - totals->campaign.size());
   }
   return totals;
@@ -408,7 +414,10 @@ void add_real_run(const RunOptions& options, const RunInput& input, const RunTot
   }
   if (options.json && !failure.explanation.chain.empty())
     json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
-  if (real == totals.real_seeds.end()) return;
+  if (real == totals.real_seeds.end()) {
+    if (shown != nullptr) output.notes.push_back({"no report", "the run's own process has died"});
+    return;
+  }
 
   const std::string page = real->second.folder + "/report.html";
   if (!real->second.write_error.empty()) {

@@ -60,7 +60,8 @@ class DrillChecker {
   std::string masked(std::string_view text) const {
     harness::SecretMask mask;
     for (const Secret& secret : harness::credentials_in_environment()) mask.add_secret(secret);
-    for (const Secret& secret : harness::passwords_in(options_.fault)) mask.add_secret(secret);
+    for (const Secret& secret : harness::passwords_in_command(options_.fault))
+      mask.add_secret(secret);
     return mask.masked(text);
   }
 

@@ -21,7 +21,18 @@ bool is_name_of_credential(const std::string& name) {
   // Such a variable says where a credential is, or how it is used.
   static const RE2 setting(
       R"((?i)_(FILE|PATH|DIR|LOCATION|URL|URI|ENDPOINT|NAME|TYPE|TTL|TIMEOUT|LENGTH|ENABLED)$)");
-  return RE2::PartialMatch(name, credential) && !RE2::PartialMatch(name, setting);
+  static const RE2 key_of_data(
+      R"((?i)(^|_)(SORT|PARTITION|ROUTING|BINDING|PRIMARY|FOREIGN|CACHE|MESSAGE|RECORD|HASH|RANGE|)"
+      R"(SHARD|GROUP|IDEMPOTENCY|PUBLIC)_KEY$)");
+  return RE2::PartialMatch(name, credential) && !RE2::PartialMatch(name, setting) &&
+         !RE2::PartialMatch(name, key_of_data);
+}
+
+/// Tutorials and emulators have these passwords. They hide nothing, and are words of our messages.
+bool is_placeholder(const Secret& secret) {
+  static const RE2 placeholder(
+      "(?i)test|testing|password|secret|token|admin|user|root|guest|local|default|example");
+  return RE2::FullMatch(secret.reveal(), placeholder);
 }
 
 /// Returns whether the value is a word, a node's name, or a number with its unit.
@@ -57,6 +68,19 @@ std::vector<Secret> passwords_in(std::string_view text) {
   return passwords;
 }
 
+std::vector<Secret> passwords_in_command(std::string_view command) {
+  static const RE2 form(
+      R"re((?i)(?:--[\w-]*(?:password|passwd|secret|token|auth|api-key)[\s=]+|sshpass\s+-p\s*|)re"
+      R"re(bearer\s+|(?:-u|--user)\s+["']?[^\s:]+:)(?:"([^"]+)"|'([^']+)'|([^\s"';]+)))re",
+      RE2::Latin1);
+  std::vector<Secret> passwords = passwords_in(command);
+  re2::StringPiece rest(command.data(), command.size());
+  for (std::string in_double_quotes, in_quotes, bare;
+       RE2::FindAndConsume(&rest, form, &in_double_quotes, &in_quotes, &bare);)
+    passwords.emplace_back(in_double_quotes + in_quotes + bare);
+  return passwords;
+}
+
 std::vector<Secret> secrets_in_variable(std::string_view name, const Secret& value) {
   std::vector<Secret> secrets = credentials_in_variable(name, value);
   if (value.reveal().size() >= long_secret_length || !is_ordinary_value(value.reveal()))
@@ -87,6 +111,7 @@ std::vector<Secret> credentials_in_environment() {
     std::ranges::move(credentials_in_variable(variable.substr(0, equals), value),
                       std::back_inserter(secrets));
   }
+  std::erase_if(secrets, is_placeholder);
   return secrets;
 }
 

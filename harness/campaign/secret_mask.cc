@@ -271,6 +271,14 @@ std::string visible_words_of(std::string_view value) {
   return words;
 }
 
+bool is_json_or_its_lines(std::string_view text) {
+  if (!text.starts_with('{')) return false;
+  const auto is_json = [](std::string_view part) {
+    return part.empty() || nlohmann::json::accept(part);
+  };
+  return is_json(text) || std::ranges::all_of(list_items(text, "\n"), is_json);
+}
+
 /// Returns the position after the quote that closes the JSON string at `open`.
 std::size_t end_of_json_string(std::string_view json, std::size_t open) {
   std::size_t at = open + 1;
@@ -384,7 +392,7 @@ std::string SecretMask::masked_markup(std::string_view markup) const {
 
 std::string SecretMask::masked_document(std::string_view text) const {
   if (text.starts_with("<!doctype html>") || text.starts_with("<?xml ")) return masked_markup(text);
-  return text.starts_with('{') && nlohmann::json::accept(text) ? masked_json(text) : masked(text);
+  return is_json_or_its_lines(text) ? masked_json(text) : masked(text);
 }
 
 }  // namespace faultline::harness

@@ -175,6 +175,13 @@ Result<> write_artifact(const std::string& folder, const Failure& asked, const R
   return outcome;
 }
 
+Result<> write_history_and_logs(const std::string& folder, const RunResult& result) {
+  const std::filesystem::path path(folder);
+  if (const std::string history = result.history_text(); !history.empty())
+    TRY(save_output(path / "history.jsonl", history));
+  return write_program_files(path, result);
+}
+
 Result<> write_trace(const std::string& path, const sim::RunLog& trace) {
   std::ofstream file(path);
   TRY(write_masked(file, [&](std::ostream& stream) {

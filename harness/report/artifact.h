@@ -32,6 +32,10 @@ Result<> write_artifact(const std::string& folder, const Failure& failure, const
 Result<> write_artifact_of(const std::string& folder, const Failure& failure,
                            const RunRecord& record, const SampledRun& run);
 
+/// Writes only the history, the logs and the programs' files of an artifact. Errors: io_error,
+/// already_exists.
+Result<> write_history_and_logs(const std::string& folder, const RunResult& result);
+
 /// Writes every event, one per line. Errors: io_error.
 Result<> write_trace(const std::string& path, const sim::RunLog& trace);
 

@@ -49,6 +49,13 @@ bool can_replay(const Scenario& scenario) {
   return !scenario.real && std::ranges::all_of(programs, &ExternalProgram::is_isolated);
 }
 
+Result<std::string> keep_history_and_logs(const RunResult& result) {
+  const std::string wanted = default_evidence_folder() + "/" + result.sampled.name + "-real-time";
+  const EvidenceFolder folder = TRY(EvidenceFolder::reserve(wanted, wanted + "-run-"));
+  TRY(write_history_and_logs(folder.path(), result));
+  return folder.path();
+}
+
 RealRun run_on_real_servers(Failure failure, const RunOptions& watching, const std::string& out,
                             const std::string& name) {
   std::size_t messages = 0;

@@ -26,4 +26,8 @@ struct RealRun {
 RealRun run_on_real_servers(Failure failure, const RunOptions& watching, const std::string& out,
                             const std::string& name);
 
+/// Writes the history and the logs of a failed run, which has kept its trace, into a new folder in
+/// run-report. Returns: that folder. Errors: io_error, already_exists.
+Result<std::string> keep_history_and_logs(const RunResult& result);
+
 }  // namespace faultline::harness

@@ -2,6 +2,7 @@
 
 import pathlib
 import subprocess
+import tomllib
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -108,3 +109,14 @@ def test_a_failure_in_real_time_is_kept(folder):
         report = faultline("run", "s.toml", "--json", status=1).json["failure"]["report"]
         assert report == f"run-report/{name}/report.html"
         assert "some words" in (folder / "run-report" / name / "logs/app-0.log").read_text()
+    assert "does not replay" in faultline("run", "s.toml", "--twice", status=2).stderr
+
+
+@pytest.mark.port_9092
+@pytest.mark.needs("app", "kcat")
+def test_app_keeps_the_logs_of_a_failure_in_real_time(folder):
+    test = "--writes=out", "--guarantee=exactly-once", "--faults=lost-response", "--settle=1s"
+    script = tomllib.loads(IN_REAL_TIME)["program"][0]["command"]
+    said = faultline("app", "--real-time", *test, "--", *script, status=1).stderr
+    assert "are in run-report/app-real-time" in said
+    assert "some words" in (folder / "run-report/app-real-time/logs/app-0.log").read_text()

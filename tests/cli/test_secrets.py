@@ -119,7 +119,7 @@ def clients_of(session):
         session.run("config", "set", "broker", "1", setting, "--command-config", right)
 
     # The command writes its log itself, so that one file is only private.
-    fault = f"echo $SHELL_URL; false postgres://a:{RIGHT}@db"
+    fault = f"echo $SHELL_URL; false postgres://a:{RIGHT}@db --password {MARKER}Other"
     words = "--command-config", right, "--margin=100ms", "--out=drill", "--fault-command", fault
     session.run("verify", *words, status=6, variables=SHELL)
     assert (session.folder / "drill/fault.log").stat().st_mode & 0o077 == 0

@@ -16,8 +16,8 @@ TEST_CASE("credentials: a variable of the shell is a secret only under the name 
   for (const char* name : {"GITHUB_TOKEN", "PGPASSWORD", "SECRET_KEY_BASE", "api_key", "MYSQL_PWD",
                            "DB_PASS", "TOKEN_2"})
     CHECK(has_credential(credentials_in_variable(name, Secret("value")), "value"));
-  for (const char* name :
-       {"PWD", "OLDPWD", "MAX_TOKENS", "TOKEN_FILE", "KEY_SERIALIZER", "SSH_AUTH_SOCK", "MONKEY"})
+  for (const char* name : {"PWD", "OLDPWD", "MAX_TOKENS", "TOKEN_FILE", "KEY_SERIALIZER",
+                           "SSH_AUTH_SOCK", "MONKEY", "SORT_KEY"})
     CHECK(credentials_in_variable(name, Secret("value")).empty());
   CHECK(credentials_in_variable("USE_TOKEN", Secret("True")).empty());
 }
@@ -36,6 +36,14 @@ TEST_CASE("credentials: passwords are found in URLs, options and JAAS entries") 
   for (const char* password : {"o@ne", "two", "th ree", "four"})
     CHECK(has_credential(found, password));
   CHECK(passwords_in("/usr/bin:/bin http://host:80/path ssh://git@host").empty());
+}
+
+TEST_CASE("credentials: passwords are found after the options of a command") {
+  const std::vector<Secret> found = passwords_in_command(
+      R"(sshpass -p one ssh a; curl -u admin:two -H "Authorization: Bearer three" --token 'fo ur')");
+  for (const char* password : {"one", "two", "three", "fo ur"})
+    CHECK(has_credential(found, password));
+  CHECK(passwords_in_command("ssh -p 2222 kafka1 systemctl restart kafka").empty());
 }
 
 }  // namespace

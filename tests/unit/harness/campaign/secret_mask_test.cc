@@ -57,6 +57,11 @@ TEST_CASE("secret mask: a short word or number is masked, except inside a longer
   CHECK(mask.masked("reopen opened 147110") == "reopen opened 147110");
 }
 
+TEST_CASE("secret mask: a history keeps its numbers, and stays JSON lines") {
+  CHECK(mask_for({"1234"}).masked_document("{\"offset\":1234}\n{\"error\":\"pin 1234\"}\n") ==
+        "{\"offset\":1234}\n{\"error\":\"pin ***\"}\n");
+}
+
 TEST_CASE("secret mask: a hex dump shows no secret, also if it has only a part of one") {
   const SecretMask mask = mask_for({"ABCDEFGH"});
   CHECK(mask.masked("sent 00 41 42 43 44 45 46 47 48 0a") == "sent 00 *** 0a");
