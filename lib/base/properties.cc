@@ -181,7 +181,11 @@ std::string_view java_trimmed(std::string_view value) {
 Result<> parse_numbered_properties(std::string_view file_name, std::string_view text,
                                    const NumberedPropertyVisitor& visit) {
   for (const PropertyPair& pair : TRY(load_properties(file_name, text))) {
-    if (pair.is_lone_word && !pair.key.contains('.'))
+    // A word that does not look like one of Kafka's keys may be a password, so no error quotes it.
+    const bool is_like_key =
+        pair.key.contains('.') &&
+        pair.key.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._") == std::string::npos;
+    if (pair.is_lone_word && !is_like_key)
       return at_property_line(file_name, pair.line, "expected key=value");
     const Result<> visited = visit(pair.key, java_trimmed(pair.value), pair.line);
     if (!visited) return at_property_line(file_name, pair.line, visited.error().detail);
