@@ -65,7 +65,9 @@ RealRun run_on_real_servers(Failure failure, const RunOptions& watching, const s
     last_kept = at;
     return true;
   };
-  RecordedRun run = record_in_this_process(failure.scenario, failure.seed, watching, keeps);
+  RunOptions options = watching;
+  options.keep_trace = !failure.scenario.real;  // The log of a program is kept only with the trace.
+  RecordedRun run = record_in_this_process(failure.scenario, failure.seed, options, keeps);
   const RunRecord record = run.record;
   failure.as_run = scenario_as_run(run.result.sampled, record.events);
 

@@ -17,12 +17,17 @@ SHELL = {"SHELL_TOKEN": RIGHT, "SHELL_URL": f"postgres://shop:{WRONG}@db/shop"}
 BAD_SETTINGS = (
     f"ssl.key.password {WRONG}\nssl.keystore.location=missing.p12",
     f"ssl.keystore.pasword={WRONG}",
+    f"ssl.keystore.password=\n{WRONG}.on-its-own-line",
     f"ssl.keystore.key=-----BEGIN PRIVATE KEY----- {WRONG}",
     f'sasl.jaas.config={PLAIN} password="{WRONG}',
     f'{JAAS_KEY}={PLAIN} user_a={WRONG} "{WRONG}";',
     f"sasl.oauthbearer.jwks.endpoint.url=http://a:{WRONG}@127.0.0.1:1/keys",
 )
-BAD_OPTIONS = f"ssl.key.password:{WRONG}", f"={WRONG}", *BAD_SETTINGS[1:]
+BAD_OPTIONS = (
+    f"ssl.key.password:{WRONG}",
+    f"={WRONG}",
+    *(one for one in BAD_SETTINGS if "\n" not in one),
+)
 
 ONE_RUN = "--table-only --faults=kill-leader --seeds=1 --jobs=1"
 # The arguments of each command that logs in to a broker.
@@ -258,6 +263,7 @@ def scenarios_and_reports(session):
     for kind in "html", "text", "json", "junit", "github", "dot", "perfetto", "svg":
         run("report", *report, "--format", kind, f"--out=converted.{kind}", status=0)
     run("hunt", "--focus", scenario, "--runs=2", "--jobs=1", "--out=hunt", "--junit=hunt.xml")
+    run("hunt", "merge", "hunt", "--out=merged")
     run("run", "acks-1-loss", "--cluster", brokers, "--no-shrink", "--out=out")
     run("conformance", brokers, "--json")
     checked = "--set", 'property=[{command="echo $SHELL_TOKEN $SHELL_URL"}]'
@@ -265,7 +271,7 @@ def scenarios_and_reports(session):
         run("run", session.write("own.toml", OWN_BROKER), *checked, world, "--out=out", status=1)
     run("check", "h.jsonl", "--model=set", "--out=checked")
     run("convert", "h.jsonl", "--to=edn", "--about=set")
-    for words in "known-bugs --list", "doctor", "help", "reference manual .":
+    for words in "known-bugs --list", "hunt list profiles", "doctor", "help", "reference manual .":
         run(*words.split())
     for name in "settings", "system-calls", "schema":
         run("reference", name)

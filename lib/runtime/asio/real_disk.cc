@@ -69,6 +69,11 @@ struct OwnedDescriptor {
   }
 };
 
+// A file may come from a backup, or from a version that let its group read it.
+void close_to_others(int number, const struct stat& status) {
+  if ((status.st_mode & permissions_of_others) != 0) ::fchmod(number, status.st_mode & S_IRWXU);
+}
+
 int open_directory(int root, const std::string& path) {
   return uninterrupted([&] {
     return openat(root, path.empty() ? "." : path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -78,6 +83,8 @@ int open_directory(int root, const std::string& path) {
 Result<std::vector<DirectoryEntry>> list_now(int root, const std::string& path) {
   const int number = open_directory(root, path);
   if (number < 0) return file_error(errno, "list", path);
+  // The data directory itself keeps its mode, because it may be a volume that others use too.
+  if (struct stat own{}; !path.empty() && fstat(number, &own) == 0) close_to_others(number, own);
 
   DIR* directory = fdopendir(number);
   if (directory == nullptr) {
@@ -189,8 +196,7 @@ Result<std::unique_ptr<File>> RealDisk::open(std::string_view path, OpenMode mod
     if (fstat(number, &status) != 0) return file_error(errno, "stat", name);
     if (!S_ISREG(status.st_mode))
       return Error(Errc::invalid_argument, "'" + name + "' is not a file");
-    // A file may come from a backup, or from a version that let its group read it.
-    if ((status.st_mode & permissions_of_others) != 0) ::fchmod(number, status.st_mode & S_IRWXU);
+    close_to_others(number, status);
     return std::make_unique<RealFile>(std::move(descriptor), lanes, directory + "/" + name,
                                       status.st_ino);
   };
@@ -217,14 +223,9 @@ Result<> RealDisk::remove(std::string_view path, Time deadline) {
 
 Result<> RealDisk::create_directory(std::string_view path, Time deadline) {
   const auto work = [root = root_, name = TRY(checked(path))]() -> Result<> {
-    if (mkdirat(root, name.c_str(), directory_permissions) == 0) return {};
-
-    const int error = errno;
-    struct stat status{};
-    const bool exists = error == EEXIST && fstatat(root, name.c_str(), &status, 0) == 0;
-    if (exists && (status.st_mode & permissions_of_others) != 0)
-      ::fchmodat(root, name.c_str(), status.st_mode & S_IRWXU, 0);
-    return file_error(error, "create directory", name);
+    if (mkdirat(root, name.c_str(), directory_permissions) != 0)
+      return file_error(errno, "create directory", name);
+    return {};
   };
   return perform(lanes_.changes, deadline, work);
 }
