@@ -182,15 +182,16 @@ bool Connection::taken_over(Frame& first) {
 /// Makes sure that the peer's certificate, and a login that `frame` is part of, are checked against
 /// the current metadata. Suspends.
 Result<> Connection::pass_gate(const Slice& frame) {
-  // Without a required key, the quorum's port cannot tell a client from a node that it needs.
-  if (admitted_ || (caller_.is_node && starter_.is_for_nodes())) return {};
+  if (admitted_) return {};
+  // Without a required key, the peer may be the node from which this one gets the metadata.
+  const bool may_bring_metadata = caller_.is_node && starter_.is_for_nodes();
   const bool asks_for_versions = asks_for(protocol::ApiKey::api_versions, frame);
   const bool logs_in =
       login_ && (login_->has_principal() ? asks_for(protocol::ApiKey::sasl_handshake, frame)
                                          : !asks_for_versions);
   const bool shows_certificate = certified_ != nullptr && !has_passed_gate_ &&
                                  !(asks_for_versions && gate_.has_other_history());
-  if (logs_in || shows_certificate) {
+  if ((logs_in || shows_certificate) && !may_bring_metadata) {
     may_be_cancelled_ = true;
     const Result<> is_current = gate_.wait_for_credentials();
     may_be_cancelled_ = false;
@@ -203,7 +204,6 @@ Result<> Connection::pass_gate(const Slice& frame) {
 
 /// Starts a request. On a SASL listener, `login_` sees the frame first and may handle it itself.
 Result<FinishRequest> Connection::start(const Slice& frame) {
-  TRY(pass_gate(frame));
   if (!login_) return starter_.start(frame, caller_);
   const bool had_principal = login_->has_principal();
   may_be_cancelled_ = true;
@@ -227,6 +227,7 @@ Result<FinishRequest> Connection::start(const Slice& frame) {
 Result<> Connection::read_requests() {
   for (bool is_first = true; !stopping_ && !(login_ && login_->has_failed()); is_first = false) {
     std::optional<Frame> frame = TRY(is_first ? first_frame() : next_frame());
+    if (frame) TRY(pass_gate(frame->bytes));
     const bool may_be_taken_over = is_first && caller_.is_node;
     if (!frame || (may_be_taken_over && taken_over(*frame))) {
       peer_ended_ = true;

@@ -1,5 +1,7 @@
 #include "broker/server/connection_server.h"
 
+#include <algorithm>
+
 #include "broker/config/listeners.h"
 #include "runtime/companions.h"
 
@@ -49,6 +51,19 @@ Result<Endpoint> ConnectionServer::listen(const std::string& name, const Endpoin
 }
 
 Result<> ConnectionServer::run() {
+  // A dedicated controller has no registration that would show it that it has caught up. It asks
+  // now, so that it can still serve its first client after the quorum has lost its leader.
+  TaskGroup catching_up(env_.tasks);
+  const bool has_credentials = std::ranges::any_of(listeners_, [](const NamedListener& listener) {
+    return listener.sasl != nullptr || listener.tls != nullptr;
+  });
+  if (!config_.has_broker_role() && has_credentials) {
+    catching_up.spawn("client gate", [this] {
+      while (!gate_.wait_for_credentials() && sleep_until(after(env_.clock.now(), accept_pause))) {
+      }
+    });
+  }
+
   Companions acceptors(env_.tasks);
   for (const NamedListener& listener : listeners_)
     acceptors.start("acceptor", [this, &listener] { return accept_from(listener); });

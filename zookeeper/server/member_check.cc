@@ -6,6 +6,7 @@
 
 #include "base/endian.h"
 #include "runtime/frame_reader.h"
+#include "zookeeper/protocol/path.h"
 #include "zookeeper/server/send_frame.h"
 
 namespace faultline::zookeeper {
@@ -39,11 +40,11 @@ Result<bool> exchange_token(Stream& stream, const TokenFrame& frame, Time deadli
 }
 
 /// Returns all addresses that the configuration has for a server, or nothing if it lacks the
-/// server. A voter counts until its removal is committed.
+/// server. `logged` is from /zookeeper/config. A voter counts until its removal is committed.
 std::optional<std::set<Endpoint>> addresses_of_member(std::int32_t id, const ServerConfig& config,
-                                                      const Replica& replica) {
+                                                      const Replica& replica,
+                                                      const Members& logged) {
   const raft::Core& core = replica.core();
-  const Members logged = replica.state().configuration().members;
   std::set<Endpoint> addresses;
   bool is_member = logged.contains(id);
   if (is_member) addresses.insert(logged.at(id).address);
@@ -92,9 +93,15 @@ void MemberCheck::prepare(quorum::NodeConfig& node) const {
     if (acknowledged.error() == Errc::closed) return network.connect(address, deadline);
     return acknowledged.error();
   };
-  node.is_member = [&config = config_, &replica = replica_](raft::NodeId peer) {
-    return replica.core().voters().find(peer) != nullptr ||
-           addresses_of_member(peer.value(), config, replica).has_value();
+  // This runs for each message, so the znode is parsed only when it has changed.
+  node.is_member = [&config = config_, &replica = replica_, logged = Members(),
+                    parsed_at = Zxid{-1}](raft::NodeId peer) mutable {
+    if (replica.core().voters().find(peer) != nullptr) return true;
+    const Zxid changed_at = replica.state().tree.find(config_path)->mzxid;
+    if (std::exchange(parsed_at, changed_at) != changed_at)
+      logged = replica.state().configuration().members;
+    return logged.contains(peer.value()) ||
+           addresses_of_member(peer.value(), config, replica, logged).has_value();
   };
 }
 
@@ -125,7 +132,8 @@ Result<bool> MemberCheck::ask(const Endpoint& address, std::int32_t id,
 Result<> MemberCheck::check(std::int32_t id, const std::optional<ProcessToken>& token,
                             const Responds& responds) {
   if (id == config_.id && token == own_) return {};  // This server looks for its own address.
-  const std::optional<std::set<Endpoint>> addresses = addresses_of_member(id, config_, replica_);
+  const std::optional<std::set<Endpoint>> addresses =
+      addresses_of_member(id, config_, replica_, replica_.state().configuration().members);
   if (!addresses) {
     return Error(Errc::invalid_argument,
                  fmt::format("server {} is not in the configuration of server {}, and has not "

@@ -139,7 +139,13 @@ bool admits_revoked_client(std::uint64_t seed) {
 
   if (fault == down_during) cluster.nodes.crash(target);
   if (fault == paused_during) world.pause(node);
-  world.run_for(5s);
+  // The paused broker then finds its connection to the controller broken.
+  for (std::int32_t id = 1; id <= brokers; ++id) {
+    if (fault != paused_during || seed > 20 || id == target) continue;
+    world.kill(cluster.nodes.node(id));
+    world.restart(cluster.nodes.node(id), 0s);
+  }
+  world.run_for(8s);
   // The target hears of the change later than the client does.
   for (std::int32_t id = 1; id <= brokers; ++id) {
     if (id != target) world.link(cluster.nodes.node(id), node).latency = {100ms, 100us, 110ms};
@@ -197,6 +203,14 @@ TEST_CASE("revocation: a dedicated controller that was down admits no removed au
     CHECK_FALSE(cluster.ever_admits(env, port, cluster.removed_authority, 4s));
     CHECK(cluster.admits(env, port, cluster.admin));
   });
+
+  // It serves its first client after a start also if the quorum has lost its leader by then.
+  cluster.nodes.world.kill(cluster.nodes.node(3));
+  cluster.nodes.world.restart(cluster.nodes.node(3), 0s);
+  cluster.nodes.world.run_for(5s);
+  for (const std::int32_t id : {1, 2}) cluster.nodes.crash(id);
+  cluster.nodes.world.run_for(10s);
+  cluster.nodes.as_client([&](Env& env) { CHECK(cluster.admits(env, port, cluster.admin)); });
 }
 
 TEST_CASE(
