@@ -6,6 +6,9 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/admin/admin_command.h"
+#include "cli/admin/removed_settings.h"
+#include "cli/admin/stored_settings.h"
+#include "cli/common/print_line.h"
 #include "reports/json_text.h"
 
 namespace faultline::cli {
@@ -54,7 +57,7 @@ void print(const std::vector<ConfigEntry>& entries, bool json) {
   ordered_json list = ordered_json::array();
   for (const ConfigEntry& entry : entries) {
     if (!json) {
-      fmt::print("{}={}{}\n", entry.name,
+      print_line(stdout, "{}={}{}", entry.name,
                  entry.sensitive ? "(hidden)" : entry.value.value_or("(none)"),
                  entry.is_default ? "" : " *");
       continue;
@@ -80,9 +83,9 @@ void warn_of_dead_letter_topic(const Administration& cluster, const std::string&
   const bool is_missing =
       !entries && entries.error().code == protocol::ErrorCode::unknown_topic_or_partition;
   if (!is_missing && (!entries || std::ranges::any_of(*entries, enables))) return;
-  fmt::print(stderr,
+  print_line(stderr,
              "warning: {} {}. Rejected records wait, and can stop the group, until that topic has "
-             "errors.deadletterqueue.group.enable=true{}\n",
+             "errors.deadletterqueue.group.enable=true{}",
              topic, is_missing ? "does not exist" : "takes no dead letters",
              is_missing ? ", unless the brokers are set to create it" : "");
 }
@@ -100,8 +103,9 @@ ExitCode config(const ConfigOptions& options) {
           return ExitCode::ok;
         }
         const std::vector<ConfigChange> changes = TRY(parse_changes(options));
+        TRY(check_removed_settings(cluster, resource, changes));
         TRY(cluster.admin.change_configs(resource, changes, cluster.deadline()));
-        fmt::print("changed {} {}\n", options.kind, options.name);
+        print_stored_settings(options, resource, changes);
         for (const ConfigChange& change : changes) {
           if (change.name == "errors.deadletterqueue.topic.name" &&
               !change.value.value_or("").empty())

@@ -5,8 +5,11 @@
 
 #include <nlohmann/json.hpp>
 
+#include "broker/client/admin/visibility.h"
 #include "cli/admin/admin_command.h"
+#include "cli/admin/removed_settings.h"
 #include "cli/admin/topic_compaction.h"
+#include "cli/common/print_line.h"
 #include "reports/json_text.h"
 
 namespace faultline::cli {
@@ -47,12 +50,14 @@ class TopicCommand {
 
   ClientResult<> list() {
     ordered_json json = ordered_json::array();
-    for (const auto& [name, topic] : TRY(admin_.list_topics(deadline()))) {
+    const TopicListing listing = TRY(list_visible_topics(admin_.cluster(), deadline()));
+    for (const auto& [name, topic] : listing.topics) {
       if (!options_.json) fmt::print("{}\t{}\n", name, topic.partitions.size());
       json.push_back(
           {{"topic", name}, {"id", to_string(topic.id)}, {"partitions", topic.partitions.size()}});
     }
     if (options_.json) fmt::print("{}\n", reports::json_text(json, 2));
+    note_if_incomplete(listing.completeness);
     return {};
   }
 
@@ -83,7 +88,7 @@ class TopicCommand {
     }
 
     for (const client::ConfigEntry& entry : configs) {
-      fmt::print("  {}={}{}\n", entry.name,
+      print_line(stdout, "  {}={}{}", entry.name,
                  entry.sensitive ? "(hidden)" : entry.value.value_or("(none)"),
                  entry.is_default ? "" : " *");
     }
@@ -134,8 +139,9 @@ class TopicCommand {
                    "nothing to change: give --set, --unset or --partitions");
     }
 
-    if (!changes.empty())
-      TRY(admin_.change_configs({ResourceType::topic, options_.topic}, changes, deadline()));
+    const ConfigResource resource{ResourceType::topic, options_.topic};
+    TRY(check_removed_settings(cluster_, resource, changes));
+    if (!changes.empty()) TRY(admin_.change_configs(resource, changes, deadline()));
     if (options_.partitions >= 0)
       TRY(admin_.create_partitions(options_.topic, options_.partitions, deadline()));
     fmt::print("altered {}\n", options_.topic);

@@ -9,6 +9,7 @@
 #include "broker/client/security.h"
 #include "cli/admin/admin_command.h"
 #include "cli/admin/listing.h"
+#include "cli/common/print_line.h"
 
 namespace faultline::cli {
 namespace {
@@ -19,7 +20,7 @@ bool is_chosen(const UserOptions& options, sasl::Mechanism mechanism) {
 
 /// Returns the password from the options, or reads it from stdin. A terminal does not echo the
 /// password.
-std::string read_password(const UserOptions& options) {
+Secret read_password(const UserOptions& options) {
   if (!options.password.empty()) return options.password;
   std::string password;
   if (::isatty(STDIN_FILENO) == 0) {
@@ -27,7 +28,7 @@ std::string read_password(const UserOptions& options) {
   } else if (const char* typed = ::getpass(("Password for " + options.name + ": ").c_str())) {
     password = typed;
   }
-  return password;
+  return Secret(std::move(password));
 }
 
 client::ClientResult<> list_users(const Administration& cluster, client::UserAdmin& users,
@@ -42,15 +43,15 @@ client::ClientResult<> list_users(const Administration& cluster, client::UserAdm
 
 client::ClientResult<> set_user(const Administration& cluster, client::UserAdmin& users,
                                 const UserOptions& options) {
-  const std::string password = read_password(options);
+  const Secret password = read_password(options);
   if (password.empty())
     return Error(Errc::invalid_argument, "expected a password, on stdin or with --password");
   for (const sasl::Mechanism mechanism :
        {sasl::Mechanism::scram_sha_256, sasl::Mechanism::scram_sha_512}) {
     if (!is_chosen(options, mechanism)) continue;
-    TRY(users.set_password({options.name, mechanism, options.iterations}, password,
+    TRY(users.set_password({options.name, mechanism, options.iterations}, password.reveal(),
                            cluster.deadline()));
-    fmt::print("set the {} password of {}\n", to_string(mechanism), options.name);
+    print_line(stdout, "set the {} password of {}", to_string(mechanism), options.name);
   }
   return {};
 }
@@ -84,7 +85,7 @@ client::ClientResult<> delete_user(const Administration& cluster, client::UserAd
     if (!deleted && deleted.error().code == protocol::ErrorCode::resource_not_found) continue;
     TRY(deleted);
     outcome = {};
-    fmt::print("deleted the {} password of {}\n", to_string(mechanism), options.name);
+    print_line(stdout, "deleted the {} password of {}", to_string(mechanism), options.name);
   }
   return outcome;
 }

@@ -8,10 +8,12 @@
 
 #include "base/properties.h"
 #include "base/text.h"
+#include "cli/common/process_limits.h"
 #include "cli/node/key_file.h"
 #include "cli/node/server_process.h"
 #include "cli/node/service_manager.h"
 #include "version.inc"
+#include "zookeeper/server/memory_limit.h"
 #include "zookeeper/server/run_server.h"
 
 namespace faultline::cli {
@@ -26,14 +28,14 @@ constexpr std::int64_t log_lines_per_second = 20;
 
 Result<> read_zoo_cfg(ServerConfig& config, const std::string& file) {
   return parse_properties(
-      file, TRY(read_file(file)),
+      file, TRY(read_settings_text(file)),
       [&](std::string_view key, std::string_view value) { return config.set(key, value); });
 }
 
 /// Sets the server's id from the file `myid`. The file is optional if there is only one member.
 Result<> read_myid(ServerConfig& config) {
   const std::string file = config.data_directory + "/myid";
-  const Result<std::string> text = read_file(file);
+  const Result<std::string> text = read_settings_text(file);
   if (!text && config.members.size() == 1) {
     config.id = config.members.begin()->first;
     return {};
@@ -51,6 +53,8 @@ Result<> read_myid(ServerConfig& config) {
 
 Result<ServerConfig> read_zookeeper_settings(const ZooKeeperOptions& options) {
   ServerConfig config;
+  if (const std::optional<std::int64_t> limit = TRY(server_memory_bytes()))
+    TRY(zookeeper::fit_defaults_to_memory(config, *limit));
   if (options.config.empty()) {
     config.client_host = "127.0.0.1";
     config.four_letter_words = "*";

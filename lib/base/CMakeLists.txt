@@ -1,1 +1,2 @@
-faultline_component(base LIBS fmt::fmt PRIVATE_LIBS PkgConfig::isal re2::re2)
+faultline_component(base SUBFOLDERS . names settings LIBS fmt::fmt
+  PRIVATE_LIBS PkgConfig::isal re2::re2)

@@ -7,8 +7,8 @@
 // A confirmation gives the server a *lease*: the quorum knows of all activity of the server's
 // clients up to that report. If the lease is older than a third of a session's timeout, the server
 // closes that session's connection, so that the client still has time to find another server.
-// Clients do not notice a shorter gap, such as an election. Decision:
-// docs/internals/decisions/0028-zookeeper.md.
+// Clients do not notice a shorter gap, such as an election. Design:
+// docs/internals/design/zookeeper.md.
 //
 // A report also says whether its server's disk is full, and a confirmation names all such servers.
 // Without reconfig, a report has the members of the server's zoo.cfg too (member_files.h).
@@ -58,17 +58,14 @@ class SessionTracker {
     std::int64_t made_at_ns = 0;  // The time of the report, on the reporting server's clock.
     std::vector<SessionId> sessions{};
     std::vector<std::int32_t> live_servers{};
-    /// In a report, this list holds the sender or is empty. Older servers neither send nor read it.
+    /// In a report, this list holds the sender or is empty.
     std::vector<std::int32_t> full_servers{};
-    std::string file{};  // The `server.N` lines. Older servers neither send nor read them.
+    std::string file{};  // The `server.N` lines. They are left out if there are none.
 
     static bool fields(auto& io, auto& self) {
-      if (!io(self.is_confirmation, self.made_at_ns, self.sessions, self.live_servers))
+      if (!io(self.is_confirmation, self.made_at_ns, self.sessions, self.live_servers,
+              self.full_servers))
         return false;
-      if constexpr (std::remove_reference_t<decltype(io)>::reads) {
-        if (io.remaining() == 0) return true;
-      }
-      if (!io(self.full_servers)) return false;
       if constexpr (std::remove_reference_t<decltype(io)>::reads) {
         return io.remaining() == 0 || io(self.file);
       } else {

@@ -4,7 +4,7 @@
 // A partition's leader reads the state once, and then writes its changes. Two epochs fence it. The
 // leader epoch refuses a leader that has been replaced. The state epoch refuses a leader whose copy
 // is from before a reset, a deletion or a cut (share_position.h).
-// Decision: docs/internals/decisions/0058-share-groups.md.
+// Design: docs/internals/design/coordinators.md#share-groups.
 #pragma once
 
 #include <map>
@@ -52,7 +52,7 @@ class ShareStates {
     std::int64_t cut_offset = -1;
   };
   /// Fences all earlier leaders, and cuts the state where `log` has other records. `log` is empty
-  /// for a leader with an older program.
+  /// if the request has only Kafka's own fields.
   /// Errors: UNKNOWN_TOPIC_OR_PARTITION, FENCED_LEADER_EPOCH, INVALID_REQUEST.
   Outcome<Loaded> read(GroupContext& context, const TopicIdPartition& partition,
                        std::int32_t leader_epoch, const LogEpochs& log);
