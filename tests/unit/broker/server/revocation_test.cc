@@ -34,6 +34,7 @@ class RevokingCluster {
             brokers,
             [&](BrokerConfig& config) {
               config.controller_quorum_fetch_max_bytes = 256;  // Catching up takes many steps.
+              config.metadata_log_max_record_bytes_between_snapshots = 1024;
               config.listener_security_protocol_map = "PLAINTEXT:SASL_SSL,CONTROLLER:SSL";
               config.first_passwords = {{"admin", Secret("secret")}, {"alice", Secret("old")}};
               config.security = {{"ssl.keystore.location", "keys"},
@@ -135,13 +136,19 @@ bool admits_revoked_client(std::uint64_t seed) {
   const Endpoint port = ClusterWorld::address(target);
   const RevocableLogin& revoked =
       revokes_password ? cluster.old_password : cluster.removed_authority;
-  cluster.nodes.as_client([&](Env& env) { REQUIRE(cluster.admits(env, port, revoked)); });
+  cluster.nodes.as_client([&](Env& env) {
+    REQUIRE(cluster.admits(env, port, revoked));
+    // After this large record each node takes a snapshot, in which the client is still admitted.
+    cluster.set(env, other, other, "listener.name.controller.ssl.truststore.password",
+                std::string(2000, 'x'));
+  });
+  world.run_for(1s);
 
   if (fault == down_during) cluster.nodes.crash(target);
   if (fault == paused_during) world.pause(node);
   // The paused broker then finds its connection to the controller broken.
   for (std::int32_t id = 1; id <= brokers; ++id) {
-    if (fault != paused_during || seed > 20 || id == target) continue;
+    if (fault != paused_during || seed > 12 || id == target) continue;
     world.kill(cluster.nodes.node(id));
     world.restart(cluster.nodes.node(id), 0s);
   }
@@ -170,20 +177,21 @@ bool admits_revoked_client(std::uint64_t seed) {
   return is_admitted;
 }
 
-TEST_CASE("revocation: no broker admits a revoked client after a delay, a pause or a restart") {
-  for (std::uint64_t seed = 1; seed <= fewer_if_quick(40U); ++seed) {
+TEST_CASE("revocation: no broker admits a revoked client after a delay, a pause or a restart",
+          "[ci]") {
+  for (std::uint64_t seed = 1; seed <= for_this_tier(120U); ++seed) {
     CAPTURE(seed);
     CHECK_FALSE(admits_revoked_client(seed));
   }
 }
 
-TEST_CASE("revocation: with kafka-13649, a broker that was down admits a revoked client") {
+TEST_CASE("revocation: with kafka-13649, a broker that was down admits a revoked client", "[ci]") {
   const ArmedBugs armed({&bugs::kafka_13649});
   CHECK(admits_revoked_client(2));  // A password.
   CHECK(admits_revoked_client(6));  // An authority.
 }
 
-TEST_CASE("revocation: a dedicated controller that was down admits no removed authority") {
+TEST_CASE("revocation: a dedicated controller that was down admits no removed authority", "[ci]") {
   RevokingCluster cluster(1);
   const Endpoint port = ClusterWorld::controller_address(3);
   cluster.nodes.as_client(
