@@ -141,3 +141,32 @@ def test_a_removed_authority_stays_out_at_a_restart(site, loses_key_store):
         broker.start()
         assert not site.serves(broker, site.revoked)
         assert site.serves(broker, site.operator)
+
+
+def test_a_first_user_does_not_return_with_its_first_password(tmp_path):
+    broker = Broker(
+        "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT",
+        "sasl.enabled.mechanisms=SCRAM-SHA-256",
+    )
+    first_user = "SCRAM-SHA-256=[name=admin,password=first]"
+    words = f"format --data {broker.data} --node-id 1 --cluster-id c --standalone --add-scram"
+    subprocess.run([FAULTLINE, *words.split(), first_user], check=True, timeout=TIMEOUT)
+
+    def succeeds(password, *arguments):
+        client = tmp_path / "client.properties"
+        client.write_text(
+            "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-256\n"
+            f"sasl.username=admin\nsasl.password={password}\n"
+        )
+        command = [FAULTLINE, *arguments, "-b", broker.address, "--command-config", client]
+        return subprocess.run(command, input=b"second\n", timeout=TIMEOUT).returncode == 0
+
+    with broker:
+        assert succeeds("first", "user", "set", "admin", "--mechanism", "SCRAM-SHA-256")
+        broker.kill()
+        broker.start()
+        assert not succeeds("first", "user", "list")
+        # A password of PLAIN is only in the properties, so a request cannot seem to replace it.
+        jaas = 'listener.name.plaintext.plain.sasl.jaas.config=Module required user_a="b";'
+        assert not succeeds("second", "config", "set", "broker", "1", jaas)
+        assert succeeds("second", "user", "list")
