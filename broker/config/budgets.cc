@@ -77,7 +77,7 @@ std::int64_t unwritten_bytes_max(const BrokerConfig& config) {
 
 std::int64_t decompressed_bytes_max(const BrokerConfig& config) {
   constexpr auto usual = static_cast<std::int64_t>(protocol::decompressed_bytes_max_default);
-  // Compression must not make a batch of an allowed size unacceptable.
+  // Compression must not make a batch of message.max.bytes unacceptable.
   return std::min(usual, std::max<std::int64_t>(within_share(config, usual, 14),
                                                 config.topic_defaults.max_message_bytes));
 }
@@ -146,8 +146,9 @@ Result<> fit_to_memory(BrokerConfig& config, std::int64_t limit_bytes) {
       config.metadata_log_max_record_bytes_between_snapshots, share(32));
 
   fit("max.connections", config.max_connections, share(2) / connection_bytes);
-  // A controller applies this limit to the brokers, whose memory is not its own.
-  if (config.has_broker_role())
+  // The controller enforces its own value for all brokers. A dedicated one does not know their
+  // memory, and a broker with a lower value would not create the replicas that it is given.
+  if (config.has_broker_role() && config.has_controller_role())
     fit("max.partitions.per.broker", config.max_partitions_per_broker, share(3) / partition_bytes);
   fit("max.segments.per.broker", config.max_segments_per_broker, share(16) / kibibyte);
   fit("max.producers.per.broker", config.max_producers_per_broker, share(8) / kibibyte);

@@ -1,6 +1,10 @@
 #include "broker/controller/internal_replicas.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -13,16 +17,51 @@ namespace faultline::controller {
 
 using metadata::contains;
 
+namespace {
+
+// A partition's record of `pin_scope` has this value, or that of growth_mark().
+constexpr std::string_view pin_mark = "pinned";
+
+/// Tells the controller's own reassignment to `replicas` from an operator's.
+std::string growth_mark(const std::vector<BrokerId>& replicas) {
+  return fmt::format("growing to {}", fmt::join(replicas, ","));
+}
+
+std::optional<std::string> mark_of(const ClusterImage& image, const PartitionRecord& partition) {
+  const metadata::ConfigValues& marks = image.config(pin_scope, to_string(partition.topic_id));
+  const auto found = marks.find(std::to_string(partition.partition));
+  return found == marks.end() ? std::nullopt : std::optional(found->second);
+}
+
+metadata::ConfigRecord mark_record(const PartitionRecord& partition,
+                                   std::optional<std::string> mark) {
+  return {pin_scope, to_string(partition.topic_id), std::to_string(partition.partition),
+          std::move(mark)};
+}
+
+/// Returns the replicas without the inactive brokers that a growth is adding. Those count towards
+/// the minimum ISR size, so they would stop the writes that the partition took before.
+std::vector<BrokerId> without_failed_growth(const ClusterImage& image,
+                                            const PartitionRecord& partition) {
+  std::vector<BrokerId> replicas = partition.replicas;
+  if (partition.leader == metadata::no_broker) return replicas;
+  if (mark_of(image, partition) != growth_mark(replicas)) return replicas;
+  std::erase_if(replicas,
+                [&](BrokerId id) { return contains(partition.adding, id) && !image.active(id); });
+  return replicas;
+}
+
+}  // namespace
+
 bool is_pinned(const ClusterImage& image, const PartitionRecord& partition) {
-  return image.config(pin_scope, to_string(partition.topic_id))
-      .contains(std::to_string(partition.partition));
+  return mark_of(image, partition) == pin_mark;
 }
 
 std::vector<BrokerId> grown_replicas(const ClusterImage& image, const PartitionRecord& partition,
                                      std::size_t factor, const std::set<BrokerId>& available) {
   std::vector<BrokerId> replicas = partition.replicas;
+  if (reassigning(partition)) return without_failed_growth(image, partition);
   if (replicas.size() >= factor || partition.isr.size() < replicas.size()) return replicas;
-  if (reassigning(partition)) return replicas;
 
   std::vector<BrokerId> candidates;
   for (const BrokerId id : available) {
@@ -69,9 +108,10 @@ std::size_t Controller::internal_replication(std::string_view topic) const {
 }
 
 void Controller::set_pinned(const TopicIdPartition& id, bool pinned) {
-  if (is_pinned(image_, *image_.partition(id.topic_id, id.partition)) == pinned) return;
-  decide(metadata::ConfigRecord{pin_scope, to_string(id.topic_id), std::to_string(id.partition),
-                                pinned ? std::optional<std::string>("pinned") : std::nullopt});
+  const PartitionRecord& partition = *image_.partition(id.topic_id, id.partition);
+  const std::optional<std::string> mark =
+      pinned ? std::optional<std::string>(pin_mark) : std::nullopt;
+  if (mark_of(image_, partition) != mark) decide(mark_record(partition, mark));
 }
 
 void Controller::grow_internal_topics() {
@@ -79,7 +119,9 @@ void Controller::grow_internal_topics() {
     const metadata::TopicImage* topic = image_.topic(name);
     if (topic == nullptr) continue;
     const std::size_t factor = internal_replication(name);
-    const auto is_short = [&](const PartitionRecord& one) { return one.replicas.size() < factor; };
+    const auto is_short = [&](const PartitionRecord& one) {
+      return one.replicas.size() - one.adding.size() < factor;
+    };
     if (std::ranges::none_of(topic->partitions, is_short)) continue;
 
     // Only a heartbeat says whether a broker's file cordons it, and a new controller has had none.
@@ -94,9 +136,10 @@ void Controller::grow_internal_topics() {
     for (const PartitionRecord& partition : topic->partitions) {
       const std::vector<BrokerId> wanted = grown_replicas(image_, partition, factor, available);
       if (wanted == partition.replicas) continue;
-      ENSURE(wanted.size() <= factor);
+      ENSURE(wanted.size() <= std::max(factor, partition.replicas.size()));
       // If a limit refuses the move, the next tick tries again.
-      static_cast<void>(move_replicas(PartitionRecord(partition), wanted));
+      if (!move_replicas(PartitionRecord(partition), wanted)) continue;
+      decide(mark_record(partition, growth_mark(wanted)));
     }
   }
 }

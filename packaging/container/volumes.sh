@@ -12,8 +12,11 @@ mount_of() {
   findmnt --noheadings --output "$1" --target "$path" | tail -n 1
 }
 
-# Engines keep such a volume in a folder with 64 random digits in its path.
-is_anonymous() { [[ $(mount_of FSROOT "$1") =~ /[0-9a-f]{64}(/|$) ]]; }
+# Docker, Podman, containerd and CRI-O keep such a volume in a folder of 64 random digits. Only the
+# end of the path counts, because the engine itself may run in a container, on such a volume.
+is_anonymous() {
+  [[ $(mount_of FSROOT "$1") =~ /[0-9a-f]{64}(/_data|/userdata/mounts/[^/]+)?$ ]]
+}
 
 is_mounted_by_user() {
   mountpoint -q "$1" && { [[ $IMAGE_VOLUMES != *" $1 "* ]] || ! is_anonymous "$1"; }

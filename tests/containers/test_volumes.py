@@ -116,6 +116,11 @@ def test_a_users_volume_gets_the_data(container, mount):
     assert list(volume.rglob("meta.properties"))
 
 
+def test_a_volume_of_an_engine_that_runs_in_a_container_is_the_users(container, tmp_path):
+    container.mounts["/var/lib/kafka"] = tmp_path / ("f" * 64) / "_data/volumes/kafka/_data"
+    assert directory_in(container.broker()) == "/var/lib/kafka/data"
+
+
 @pytest.mark.parametrize("name", ["KAFKA_LOG_DIR", "KAFKA_CFG_LOG_DIR", "KAFKA_METADATA_LOG_DIR"])
 def test_a_variable_wins_over_the_default(container, name):
     volume = container.mount("/var/lib/mine")

@@ -61,6 +61,11 @@ TEST_CASE("budgets: the large requests of Kafka's stock file do not make the poo
   CHECK(decompressed_bytes_max(config) >= 20'000'000);
 }
 
+TEST_CASE("budgets: a broker takes all partitions that a dedicated controller admits") {
+  CHECK(fitted_to(small_container_bytes, "process.roles=broker")->max_partitions_per_broker ==
+        fitted_to(small_container_bytes, "process.roles=controller")->max_partitions_per_broker);
+}
+
 TEST_CASE("budgets: a limit in which a broker cannot work is refused") {
   CHECK(fitted_to(64 << 20)->validate());
   CHECK_THAT(fitted_to(32 << 20).error().detail,

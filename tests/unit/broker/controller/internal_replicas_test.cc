@@ -121,6 +121,15 @@ class GrowthModel {
     if (cluster_.at(id).replicas.size() == 3) chosen_.erase(id.partition);
   }
 
+  void check_failed_growth(const PartitionRecord& old, const PartitionRecord& next) const {
+    REQUIRE(next.isr == old.isr);
+    REQUIRE(next.leader == old.leader);
+    for (const BrokerId id : old.replicas) {
+      const bool has_failed = contains(old.adding, id) && !cluster_.image().active(id);
+      REQUIRE(contains(next.replicas, id) != has_failed);
+    }
+  }
+
   void check_tick() {
     const std::vector<PartitionRecord> before = cluster_.image().topic(first_.topic_id)->partitions;
     cluster_.tick();
@@ -128,7 +137,10 @@ class GrowthModel {
       const PartitionRecord& next = cluster_.at({old.topic_id, old.partition});
       if (next == old) continue;
       REQUIRE_FALSE(chosen_.contains(old.partition));
-      REQUIRE_FALSE(reassigning(old));
+      if (reassigning(old)) {
+        check_failed_growth(old, next);
+        continue;
+      }
       REQUIRE(old.isr.size() == old.replicas.size());
       REQUIRE(replicas_before_move(next) == old.replicas);
       REQUIRE(next.removing.empty());
@@ -207,6 +219,25 @@ TEST_CASE("internal replicas: a broker may replace an absent one, and the topic 
   cluster.join(4);
   cluster.settle(offsets);
   CHECK(cluster.at(offsets).replicas == Ids{1, 3, 4});
+}
+
+TEST_CASE("internal replicas: a broker that fails before it is in sync does not stay a replica") {
+  GrowingCluster cluster;
+  const TopicIdPartition growing = cluster.create(metadata::transactions_topic);
+  const TopicIdPartition moving{growing.topic_id, 1};
+  cluster.join(2);
+  cluster.join(3);
+  cluster.tick();
+  REQUIRE(cluster.controller.reassign(moving, Ids{1, 2, 3}));
+  cluster.change_controller();
+  for (const BrokerId id : {2, 3}) cluster.controller.departed(id, cluster.epochs[id]);
+  cluster.tick();
+  CHECK(cluster.at(growing).replicas == Ids{1});
+  CHECK(cluster.at(moving).replicas == Ids{1, 2, 3});
+
+  cluster.beat(2);
+  cluster.settle(growing);
+  CHECK(cluster.at(growing).isr == Ids{1, 2});
 }
 
 TEST_CASE("internal replicas: growth respects moves, cordons and new controllers, and completes") {
