@@ -28,14 +28,14 @@ constexpr std::int64_t log_lines_per_second = 20;
 
 Result<> read_zoo_cfg(ServerConfig& config, const std::string& file) {
   return parse_properties(
-      file, TRY(read_file(file)),
+      file, TRY(read_settings_text(file)),
       [&](std::string_view key, std::string_view value) { return config.set(key, value); });
 }
 
 /// Sets the server's id from the file `myid`. The file is optional if there is only one member.
 Result<> read_myid(ServerConfig& config) {
   const std::string file = config.data_directory + "/myid";
-  const Result<std::string> text = read_file(file);
+  const Result<std::string> text = read_settings_text(file);
   if (!text && config.members.size() == 1) {
     config.id = config.members.begin()->first;
     return {};
@@ -111,10 +111,10 @@ void print_config_warnings(const ServerConfig& config, const std::string& log_fo
     warn(fmt::format("these settings have no effect here: {}",
                      fmt::join(config.keys_without_effect, ", ")));
   if (config.members.empty() || config.cluster_key) return;
-  warn(
-      fmt::format("there is no {}, so whatever reaches port {} counts as a server of the ensemble; "
-                  "see `faultline key --help`",
-                  key_file_in(config.data_directory), config.members.at(config.id).address.port));
+  warn(fmt::format(
+      "there is no {}, so any process at the address of a server counts as that server; "
+      "see `faultline key --help`",
+      key_file_in(config.data_directory)));
 }
 
 Result<> serve_zookeeper(const ZooKeeperOptions& options) {

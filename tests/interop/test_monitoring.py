@@ -133,7 +133,7 @@ class Metrics(unittest.TestCase):
                     }
                     self.assertEqual(found, {frozenset(labels.split())}, name)
             for partition, lag in enumerate((0, 15, 30)):
-                labels = {"consumergroup": r"a \"group\"\n", "partition": str(partition)}
+                labels = {"consumergroup": r"a \"group\"\\x0a", "partition": str(partition)}
                 self.assertEqual(seen.values("kafka_consumergroup_lag", **labels), [lag])
             self.assertEqual(seen.values("kafka_topic_partitions", topic="copied"), [2])
             self.assertEqual(seen.values("kafka_topic_partition_replicas", topic="copied"), [3, 3])
@@ -176,7 +176,8 @@ class Metrics(unittest.TestCase):
             )
 
     def test_a_secure_cluster_shows_lag_certificates_and_refused_logins(self):
-        with Cluster(3, "offsets.topic.num.partitions=1", options=("--secure",)) as cluster:
+        options = "--secure", "--metrics"
+        with Cluster(3, "offsets.topic.num.partitions=1", options=options) as cluster:
             address, ports = cluster.address, ports_of(cluster).values()
             client, wrong = (
                 pathlib.Path(cluster.directory, "client.properties"),
@@ -482,7 +483,7 @@ class Logs(unittest.TestCase):
             faultline(address, "topic", "grow", "t", "2")
             client.alter(TOPIC, "t", ("retention.ms", SET, "1"), validate_only=True)
             client.alter(TOPIC, "t", ("retention.ms", SET, "60000"), ("segment.ms", SET, "70000"))
-            client.alter(BROKER, "1", ("x.password", SET, "secret"))
+            client.alter(BROKER, "1", ("metric.reporters", SET, "secret"))
             client.call(21, 0, "[s[iq]]i", [[["t", [[0, -1]]]], 10_000], "i[s[iqh]]")
             client.reassign("t", [1])
             faultline(address, "user", "set", "bob", "--mechanism=SCRAM-SHA-256", input="secret\n")
@@ -506,7 +507,7 @@ class Logs(unittest.TestCase):
                 ("topics_created", "t retention.ms=60000"),
                 ("partitions_added", "t to 2 partitions"),
                 ("settings_changed", "topic t segment.ms=70000"),
-                ("settings_changed", "broker 1 x.password=(hidden)"),
+                ("settings_changed", "broker 1 metric.reporters=(hidden)"),
                 ("records_deleted", "t-0 before offset 0"),
                 ("partitions_reassigned", "t-0 to 1"),
                 ("users_changed", "bob SCRAM-SHA-256 set"),
