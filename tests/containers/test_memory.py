@@ -185,7 +185,9 @@ def test_the_brokers_of_a_local_cluster_share_the_limit(folder):
 @pytest.mark.parametrize("files", [{"cpu.max": "50000 100000"}, {"memory.max": LIMIT}])
 def test_a_hunt_has_one_worker(folder, files):
     workers = set()
-    with subprocess.Popen([*in_cgroup(files), "hunt", "--budget", "2s", "--no-reports"]) as hunt:
+    with subprocess.Popen(
+        [*in_cgroup(files), "hunt", "--budget", "2s", "--no-reports"], stdout=subprocess.DEVNULL
+    ) as hunt:
         while hunt.poll() is None:
             children = faultline("-P", hunt.pid, program=("pgrep",), status=ANY_STATUS)
             workers.add(len(children.stdout.split()))

@@ -45,6 +45,13 @@ Result<SettingList> settings_in_file(std::string_view name, std::string_view tex
   SettingList settings;
   TRY(parse_numbered_properties(
       name, text, [&](std::string_view key, std::string_view value, std::size_t line) {
+        // Kafka ignores log.dir then, but the list would take the later of the two keys.
+        const Setting* earlier = key == "log.dir" ? settings.find(key) : nullptr;
+        if (earlier != nullptr && earlier->key == "log.dirs" && earlier->value != value) {
+          return Result<>(Error(Errc::invalid_argument,
+                                "log.dir differs from log.dirs; keep the line whose directory has "
+                                "the data, and remove the other"));
+        }
         settings.set({std::string(key), std::string(value), fmt::format("{}:{}", name, line)});
         return Result<>();
       }));

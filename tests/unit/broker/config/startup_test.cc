@@ -60,6 +60,8 @@ TEST_CASE_METHOD(Start, "startup: variables override the file, but only in a con
 }
 
 TEST_CASE_METHOD(Start, "startup: a variable overrides log.dir, and log.dirs wins over both") {
+  CHECK_THAT(read({}, "log.dirs=/a\nlog.dir=/b").error().detail, ContainsSubstring("file:2"));
+  CHECK(read({}, "log.dir=/b\nlog.dirs=/a")->log_dirs == "/a");
   CHECK(read({{"KAFKA_LOG_DIR", "/b"}}, "log.dir=/a")->log_dirs == "/b");
   CHECK(read({{"KAFKA_CFG_LOG_DIR", "/b"}, {"KAFKA_LOG_DIR", "/c"}})->log_dirs == "/c");
   CHECK(read({{"KAFKA_LOG_DIR", "/b"}}, "log.dirs=/a")->log_dirs == "/a");
