@@ -47,7 +47,7 @@ def program_of(commit):
     }
     if commit == RELEASE:
         del settings["CMAKE_CXX_FLAGS"]
-    with open(f"{folder}.lock", "w") as lock:
+    with open(f"{folder}.build.lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not program.exists():
             options = [f"-D{name}={value}" for name, value in settings.items()]

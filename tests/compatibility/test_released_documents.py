@@ -8,7 +8,7 @@ import tomllib
 
 import pytest
 
-from cli.test_reference import commands, options_in
+from cli.test_reference import commands
 from compatibility.earlier import RELEASE, checkout
 from ecosystem.tutorials.follow import follow
 from support.program import ANY_STATUS, BUILD, FAULTLINE, ROOT, build_description, faultline
@@ -25,12 +25,17 @@ def release_files():
 
 
 def scenarios_in(root):
-    def is_scenario(file):
-        return "duration" in tomllib.loads(file.read_text()) and file.name != "faultline.toml"
-
-    examples = filter(is_scenario, root.glob("examples/**/*.toml"))
-    # That example is a program of its own, with a system of its own.
-    examples = [file for file in examples if file.parent.name != "primary_backup"]
+    examples = [
+        file
+        for file in root.glob("examples/**/*.toml")
+        if "duration" in tomllib.loads(file.read_text())
+    ]
+    # Those are a project of `app`, and the scenarios of a program with a system of its own.
+    examples = [
+        file
+        for file in examples
+        if "faultline.toml" != file.name and "primary_backup" not in file.parts
+    ]
     return sorted([*root.glob("scenarios/**/*.toml"), *examples])
 
 
@@ -38,8 +43,13 @@ def scenarios_in(root):
 def test_its_scenarios_are_accepted_and_those_that_have_changed_since_still_run(release_files):
     """test_scenarios.py runs the files that are the same today."""
     files = scenarios_in(release_files)
-    assert len(files) > 200
-    faultline("run", "--check-only", *files)
+    kafka = release_files / "examples/servers/kafka"
+    profiles = sorted(kafka.glob("profiles/*.toml"))
+    assert len(files) > 200 and len(profiles) > 5
+    libraries = dict.fromkeys(("KAFKA_LIBS", "ZOOKEEPER_LIBS"), str(release_files))
+    check = "run", "--check-only", "--allow-commands"
+    faultline(*check, *(file for file in files if file not in profiles), variables=libraries)
+    faultline(*check, "--cluster", kafka / "cluster.toml", *profiles, variables=libraries)
 
     for file in release_files.glob("scenarios/**/*.toml"):
         today = ROOT / file.relative_to(release_files)
@@ -54,27 +64,32 @@ def test_its_scenarios_are_accepted_and_those_that_have_changed_since_still_run(
 def documented_commands(root):
     """Yields the words after `faultline` of each command in a page for users."""
     pages = [root / "README.md", *root.glob("docs/**/*.md"), *root.glob("examples/**/*.md")]
-    start = r"(?:^|[\s(`])(?:faultline|\./dev(?= (?:run|hunt|shrink|app) ))"
+    start = r"(?:^|[$#|;&] |[(`]|\./dev |\bdo )(?:faultline|\./dev(?= (?:run|hunt|shrink|app) ))"
     for page in pages:
         if "internals" not in page.parts:
             text = re.sub(r"\\\n\s*", "", page.read_text())
             code = "\n".join(re.findall(r"(?ms)^```.*?^```|`[^`]+`", text))
             for line in re.findall(rf"(?m){start} ([a-z][^`|;&#)\n]*)", code):
+                # Neither a message such as "faultline topic: ..." nor a shell's function is one.
+                if re.match(r"\S+:", line) or '"$@"' in line:
+                    continue
                 yield page.relative_to(root), re.sub(r"'[^']*'|\"[^\"]*\"| -- .*", "", line).split()
 
 
 @pytest.mark.needs("app")
 def test_each_command_and_option_that_its_pages_show_is_still_there(release_files):
-    today = {path: options_in(text) for path, text in commands()}
+    today = {path: re.findall(r"(?m)(?:^ +|,)(--?[a-z][\w-]*)", text) for path, text in commands()}
     found, missing = list(documented_commands(release_files)), set()
     for page, words in found:
         path = max((one for one in today if tuple(words[: len(one)]) == one), key=len)
         has_subcommands = any(one[:-1] == path for one in today if one)
+        has_own_options = path[:1] in (("hunt",), ("zookeeper",))
         known = [name for size in range(len(path) + 1) for name in today[path[:size]]]
         known += HIDDEN_OPTIONS.get(path, [])
-        if has_subcommands and not path:
-            missing.add(f"{page}: faultline {words[0]}")
-        for option in re.findall(r"(?<!\S)--?[a-z][\w-]*", " ".join(words)):
+        following = "".join(words[len(path) :][:1])
+        if has_subcommands and not has_own_options and re.fullmatch(r"[a-z][a-z-]*", following):
+            missing.add(f"{page}: faultline {' '.join(path)} {following}")
+        for option in re.findall(r"(?<!\S)(?:--[a-z][\w-]*|-[a-z])", " ".join(words)):
             if option not in known:
                 missing.add(f"{page}: faultline {' '.join(path)} {option}")
     assert len(found) > 400 and sorted(missing) == []
