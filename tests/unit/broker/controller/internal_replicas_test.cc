@@ -229,6 +229,7 @@ TEST_CASE("internal replicas: a broker that fails before it is in sync does not 
   cluster.join(3);
   cluster.tick();
   REQUIRE(cluster.controller.reassign(moving, Ids{1, 2, 3}));
+  cluster.commit();
   cluster.change_controller();
   for (const BrokerId id : {2, 3}) cluster.controller.departed(id, cluster.epochs[id]);
   cluster.tick();
