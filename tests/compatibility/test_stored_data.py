@@ -3,15 +3,15 @@ they read themselves. write_fixtures.py has made the files."""
 
 import pytest
 
-from compatibility.earlier import LEVELS
+from compatibility.earlier import LEVELS, RELEASE
 from compatibility.servers import in_own_network
 from compatibility.write_fixtures import FIXTURES, read_results, unpack
 from support.program import FAULTLINE, faultline
 
 pytestmark = pytest.mark.ci
 
-SERVERS = [(kind, commit) for commit in LEVELS for kind in ("broker", "cluster")]
-SERVERS += [("zookeeper", commit) for commit, level in LEVELS.items() if level >= 4]
+STORED = [tuple(file.name.split(".")[0].split("-")) for file in sorted(FIXTURES.iterdir())]
+SERVERS = [(kind, commit) for kind, commit in STORED if kind != "results"]
 
 
 def differences(stored, read, place=""):
@@ -23,6 +23,11 @@ def differences(stored, read, place=""):
     else:
         return [] if stored == read else [f"{place}: {stored!r} is read as {read!r}"]
     return [line for name, old, new in pairs for line in differences(old, new, name)]
+
+
+def test_the_release_has_each_kind_of_fixture():
+    kinds = [kind for kind, commit in STORED if commit == RELEASE]
+    assert kinds == ["broker", "cluster", "results", "zookeeper"]
 
 
 @pytest.mark.needs("ip")
