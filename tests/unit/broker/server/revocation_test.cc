@@ -19,7 +19,7 @@ struct RevocableLogin {
   std::string user = "alice";
 };
 
-/// Three nodes whose listeners need a certificate. Those for clients also need a password.
+/// Three nodes whose listeners need a certificate and a password.
 class RevokingCluster {
   sim::World issuer_{{}};
   Secrets& secrets_ = issuer_.env(issuer_.add_node("authority", {}, [](Env&) {})).secrets;
@@ -35,7 +35,7 @@ class RevokingCluster {
             [&](BrokerConfig& config) {
               config.controller_quorum_fetch_max_bytes = 256;  // Catching up takes many steps.
               config.metadata_log_max_record_bytes_between_snapshots = 1024;
-              config.listener_security_protocol_map = "PLAINTEXT:SASL_SSL,CONTROLLER:SSL";
+              config.listener_security_protocol_map = "PLAINTEXT:SASL_SSL,CONTROLLER:SASL_SSL";
               config.first_passwords = {{"admin", Secret("secret")}, {"alice", Secret("old")}};
               config.security = {{"ssl.keystore.location", "keys"},
                                  {"ssl.truststore.location", "both"},
@@ -51,10 +51,10 @@ class RevokingCluster {
                                          {"kept", kept_.certificate}};
             }) {}
 
-  client::ConnectionConfig config_of(const RevocableLogin& login, bool has_password = true) const {
+  client::ConnectionConfig config_of(const RevocableLogin& login) const {
     client::ConnectionConfig config;
     config.security = std::make_shared<client::ClientSecurity>(
-        *client::security_of({{"security.protocol", has_password ? "SASL_SSL" : "SSL"},
+        *client::security_of({{"security.protocol", "SASL_SSL"},
                               {"sasl.mechanism", "SCRAM-SHA-256"},
                               {"sasl.username", login.user},
                               {"sasl.password", login.password},
@@ -64,11 +64,10 @@ class RevokingCluster {
     return config;
   }
 
-  /// Returns whether a new connection gets in. Only the port for clients asks for the password.
+  /// Returns whether a new connection gets in.
   bool admits(Env& env, const Endpoint& port, const RevocableLogin& login) const {
     TaskGroup fibers(env.tasks);
-    const bool has_password = port.port == ClusterWorld::address(1).port;
-    return client::Connection::open(env, fibers, port, config_of(login, has_password),
+    return client::Connection::open(env, fibers, port, config_of(login),
                                     after(env.clock.now(), 10s))
         .has_value();
   }
@@ -84,15 +83,14 @@ class RevokingCluster {
     return false;
   }
 
-  /// Sets a key of node `target` through broker `via`, which works while the target is down.
-  void set(Env& env, std::int32_t via, std::int32_t target, const std::string& key,
-           const std::string& value) const {
+  /// Sets a key of one broker.
+  void set(Env& env, std::int32_t target, const std::string& key, const std::string& value) const {
     protocol::IncrementalAlterConfigsRequest request;
     request.resources.push_back({static_cast<std::int8_t>(metadata::ConfigScope::broker),
                                  std::to_string(target),
                                  {{key, 0, value}}});
     TaskGroup fibers(env.tasks);
-    const auto connection = client::Connection::open(env, fibers, ClusterWorld::address(via),
+    const auto connection = client::Connection::open(env, fibers, ClusterWorld::address(target),
                                                      config_of(admin), no_deadline);
     REQUIRE(connection.has_value());
     const auto response = (*connection)->call(request, {});
@@ -124,8 +122,9 @@ constexpr const char* client_trust_key = "listener.name.plaintext.ssl.truststore
 /// has admitted the revoked client afterwards.
 bool admits_revoked_client(std::uint64_t seed) {
   enum Fault : std::uint8_t { slow_links, restart_after, down_during, paused_during, faults };
-  const auto fault = static_cast<Fault>(seed % faults);
   const bool revokes_password = seed / faults % 2 == 0;
+  // A broker has to run while its trust store is changed, because it checks the file.
+  const auto fault = static_cast<Fault>(seed % (revokes_password ? faults : down_during));
   const auto target = static_cast<std::int32_t>(seed % brokers + 1);
   const std::int32_t other = target % brokers + 1;
   CAPTURE(seed);
@@ -139,7 +138,7 @@ bool admits_revoked_client(std::uint64_t seed) {
   cluster.nodes.as_client([&](Env& env) {
     REQUIRE(cluster.admits(env, port, revoked));
     // After this large record each node takes a snapshot, in which the client is still admitted.
-    cluster.set(env, other, other, "listener.name.controller.ssl.truststore.password",
+    cluster.set(env, other, "listener.name.controller.ssl.truststore.password",
                 std::string(2000, 'x'));
   });
   world.run_for(1s);
@@ -158,12 +157,10 @@ bool admits_revoked_client(std::uint64_t seed) {
     if (id != target) world.link(cluster.nodes.node(id), node).latency = {100ms, 100us, 110ms};
   }
 
-  const bool is_absent = fault == down_during || fault == paused_during;
   bool is_admitted = false;
   const sim::NodeId client = world.add_node("revoker", {}, [&](Env& env) {
     if (revokes_password) cluster.replace_password(env, other);
-    if (!revokes_password)
-      cluster.set(env, is_absent ? other : target, target, client_trust_key, "kept");
+    if (!revokes_password) cluster.set(env, target, client_trust_key, "kept");
     world.schedule(world.now(), [&] {
       if (fault == restart_after) world.kill(node);
       if (fault == paused_during) world.resume(node);
@@ -185,30 +182,34 @@ TEST_CASE("revocation: no broker admits a revoked client after a delay, a pause 
   }
 }
 
-TEST_CASE("revocation: with kafka-13649, a broker that was down admits a revoked client", "[ci]") {
+TEST_CASE("revocation: with kafka-13649, a restarted broker admits a revoked client", "[ci]") {
   const ArmedBugs armed({&bugs::kafka_13649});
   CHECK(admits_revoked_client(2));  // A password.
-  CHECK(admits_revoked_client(6));  // An authority.
+  CHECK(admits_revoked_client(5));  // An authority.
 }
 
-TEST_CASE("revocation: a dedicated controller that was down admits no removed authority", "[ci]") {
+TEST_CASE("revocation: a dedicated controller that was down admits no revoked client", "[ci]") {
   RevokingCluster cluster(1);
   const Endpoint port = ClusterWorld::controller_address(3);
-  cluster.nodes.as_client(
-      [&](Env& env) { REQUIRE(cluster.ever_admits(env, port, cluster.removed_authority, 10s)); });
+  cluster.nodes.as_client([&](Env& env) {
+    REQUIRE(cluster.admits(env, port, cluster.removed_authority));
+    REQUIRE(cluster.admits(env, port, cluster.old_password));
+    cluster.set(env, 3, "listener.name.controller.ssl.truststore.location", "kept");
+  });
   cluster.nodes.crash(3);
   cluster.nodes.world.run_for(5s);
   cluster.nodes.as_client([&](Env& env) {
     for (int i = 1; i <= 20; ++i)
-      cluster.set(env, 1, 1, "log.retention.ms", std::to_string(1'000'000 + i));
-    cluster.set(env, 1, 3, "listener.name.controller.ssl.truststore.location", "kept");
+      cluster.set(env, 1, "log.retention.ms", std::to_string(1'000'000 + i));
+    cluster.replace_password(env, 1);
   });
 
   // Only a node that has been a broker can have settings of its own in the metadata.
   cluster.nodes.config(3).process_roles = "controller";
   cluster.nodes.world.restart(cluster.nodes.node(3), 0s);
   cluster.nodes.as_client([&](Env& env) {
-    CHECK_FALSE(cluster.ever_admits(env, port, cluster.removed_authority, 4s));
+    CHECK_FALSE(cluster.ever_admits(env, port, cluster.old_password, 2s));
+    CHECK_FALSE(cluster.admits(env, port, cluster.removed_authority));
     CHECK(cluster.admits(env, port, cluster.admin));
   });
 
@@ -225,7 +226,7 @@ TEST_CASE(
     "revocation: a broker without the trust store of the metadata is fenced until it has it") {
   RevokingCluster cluster(1);
   const Endpoint port = ClusterWorld::address(2);
-  cluster.nodes.as_client([&](Env& env) { cluster.set(env, 2, 2, client_trust_key, "kept"); });
+  cluster.nodes.as_client([&](Env& env) { cluster.set(env, 2, client_trust_key, "kept"); });
   REQUIRE(cluster.nodes.stop(2).has_value());
   ClusterWorld::Files& files = cluster.nodes.world.secret_files(cluster.nodes.node(2));
   auto store = files.extract("kept");
