@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "zookeeper/server/member_check.h"
 #include "zookeeper/server/member_files.h"
+#include "zookeeper/server/peers/member_check.h"
 
 namespace faultline::zookeeper {
 namespace {

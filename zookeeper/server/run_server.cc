@@ -5,7 +5,7 @@
 #include "reserve/reserving_disk.h"
 #include "zookeeper/server/directory.h"
 #include "zookeeper/server/membership.h"
-#include "zookeeper/server/peer_port.h"
+#include "zookeeper/server/peers/peer_port.h"
 #include "zookeeper/server/server_monitor.h"
 
 namespace faultline::zookeeper {

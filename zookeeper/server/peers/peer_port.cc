@@ -1,10 +1,10 @@
-#include "zookeeper/server/peer_port.h"
+#include "zookeeper/server/peers/peer_port.h"
 
 #include <fmt/format.h>
 
 #include "runtime/frame_reader.h"
 #include "zookeeper/server/accept_loop.h"
-#include "zookeeper/server/send_frame.h"
+#include "zookeeper/server/peers/send_frame.h"
 
 namespace faultline::zookeeper {
 namespace {

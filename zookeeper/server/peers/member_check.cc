@@ -1,4 +1,4 @@
-#include "zookeeper/server/member_check.h"
+#include "zookeeper/server/peers/member_check.h"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 #include "base/endian.h"
 #include "runtime/frame_reader.h"
 #include "zookeeper/protocol/path.h"
-#include "zookeeper/server/send_frame.h"
+#include "zookeeper/server/peers/send_frame.h"
 
 namespace faultline::zookeeper {
 namespace {

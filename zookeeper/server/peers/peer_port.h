@@ -9,7 +9,7 @@
 #include "quorum/node/node.h"
 #include "zookeeper/server/config.h"
 #include "zookeeper/server/directory.h"
-#include "zookeeper/server/member_check.h"
+#include "zookeeper/server/peers/member_check.h"
 
 namespace faultline::zookeeper {
 
