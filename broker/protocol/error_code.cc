@@ -142,6 +142,10 @@ std::string_view to_string(ErrorCode code) {
     case ErrorCode::streams_invalid_topology_epoch: return "STREAMS_INVALID_TOPOLOGY_EPOCH";
     case ErrorCode::streams_topology_fenced: return "STREAMS_TOPOLOGY_FENCED";
     case ErrorCode::share_session_limit_reached: return "SHARE_SESSION_LIMIT_REACHED";
+    case ErrorCode::group_deletion_failed: return "GROUP_DELETION_FAILED";
+    case ErrorCode::streams_topology_description_update_failed:
+      return "STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED";
+    case ErrorCode::controller_id_not_registered: return "CONTROLLER_ID_NOT_REGISTERED";
   }
   return "?";
 }

@@ -149,6 +149,9 @@ enum class ErrorCode : std::int16_t {
   streams_invalid_topology_epoch = 131,
   streams_topology_fenced = 132,
   share_session_limit_reached = 133,
+  group_deletion_failed = 134,
+  streams_topology_description_update_failed = 135,
+  controller_id_not_registered = 136,
 };
 
 /// Returns the protocol's name for the code, such as "OFFSET_OUT_OF_RANGE", or "?" for an undefined
