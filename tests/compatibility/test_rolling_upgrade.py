@@ -22,7 +22,7 @@ SECONDS = 120
 
 @contextlib.contextmanager
 def under_load(step):
-    """Calls step(number) for 0, 1, 2 and so on in a thread, and yields the numbers that are done."""
+    """Calls step(number) for 0, 1, 2 and so on in a thread, and yields the finished numbers."""
     stop, done = threading.Event(), []
 
     def load():
