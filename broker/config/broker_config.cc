@@ -526,6 +526,28 @@ Result<> check_listener_prefixes(const BrokerConfig& config) {
   return {};
 }
 
+/// A client shows a certificate only to a listener with TLS. Without one, the key protects nothing.
+Result<> check_required_certificates(const BrokerConfig& config) {
+  const auto has_tls = [&](const std::string& listener) {
+    const Result<protocol::SecurityProtocol> security = security_protocol_of(config, listener);
+    return security && protocol::uses_tls(*security);
+  };
+  std::vector<std::string> own{controller_listener_name(config)};
+  for (const ListenerConfig& listener : TRY(client_listeners(config))) own.push_back(listener.name);
+
+  for (const auto& [key, value] : config.security.values()) {
+    if (without_listener_prefix(key) != "ssl.client.auth" || value.reveal() != "required") continue;
+    const std::string name = in_capitals(listener_of_key(key));
+    if (name.empty() ? std::ranges::any_of(own, has_tls) : has_tls(name)) continue;
+    return Error(Errc::invalid_argument,
+                 key + ": " +
+                     (name.empty() ? "no listener has TLS" : name + " is no listener with TLS") +
+                     ", so no client would need a certificate. Set SSL or SASL_SSL in "
+                     "listener.security.protocol.map, or remove the key");
+  }
+  return {};
+}
+
 }  // namespace
 
 const ConfigTable<BrokerConfig>& broker_config_table() { return broker_table; }
@@ -545,6 +567,7 @@ Result<> BrokerConfig::validate() const {
 
 Result<> BrokerConfig::check_values() const {
   if (has_broker_role()) TRY(check_listener_prefixes(*this));
+  if (has_broker_role()) TRY(check_required_certificates(*this));
   TRY(check_share_state(*this));
   TRY(bootstrap_servers());
   TRY(metrics_endpoint());

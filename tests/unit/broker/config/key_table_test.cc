@@ -106,6 +106,18 @@ TEST_CASE("keys: a protection that no listener would get is refused") {
   CHECK(started_with("listeners=SASL_SSL://a:1\nlistener.name.controller.ssl.client.auth=none"));
 }
 
+TEST_CASE("keys: certificates cannot be required of a listener without TLS") {
+  for (const std::string prefix :
+       {"", "listener.name.typo.", "listener.name.plaintext.", "listener.name.controller."}) {
+    const std::string key = prefix + "ssl.client.auth";
+    INFO(key);
+    CHECK_THAT(started_with("listeners=PLAINTEXT://a:1\n" + key + "=required").error().detail,
+               ContainsSubstring(key + ": ") && ContainsSubstring("TLS"));
+  }
+  CHECK(started_with("listeners=PLAINTEXT://a:1,SSL://a:2\nssl.client.auth=required"));
+  CHECK(started_with("listeners=SSL://a:1\nlistener.name.ssl.ssl.client.auth=required"));
+}
+
 TEST_CASE("keys: a container ignores an unknown variable, but not a misspelt protection") {
   for (const char* key : {"ssl.client.auht", "authoriser.class.name", "min.insync.replica",
                           "listener.name.a.b.ssl.client.auth", "principal.builder.clas"}) {
@@ -180,7 +192,7 @@ TEST_CASE("keys: the interval of Kafka's flush scheduler is the default of flush
 TEST_CASE("keys: a file's values may be spelt as those of a request or a variable") {
   for (const bool in_container : {false, true}) {
     const BrokerConfig config = *started_with(
-        "delete.topic.enable=False\\t\nnum.partitions=\\ +3\nssl.client.auth=REQUIRED\n"
+        "delete.topic.enable=False\\t\nnum.partitions=\\ +3\nssl.client.auth=REQUESTED\n"
         "process.roles=broker, controller\ngroup.consumer.migration.policy=Upgrade\n"
         "broker.rack=TRUE\nssl.key.password=+1\nunclean.leader.election.enable=TRUE",
         {}, in_container);
@@ -190,7 +202,7 @@ TEST_CASE("keys: a file's values may be spelt as those of a request or a variabl
     CHECK(config.group_consumer_migration_policy == "upgrade");
     CHECK(config.rack == "TRUE");
     const SecuritySettings security = security_settings_of(config.security, "any");
-    CHECK(security.ssl_client_auth == "required");
+    CHECK(security.ssl_client_auth == "requested");
     CHECK(security.ssl_key_password.reveal() == "+1");
   }
   CHECK(normal_value(metadata::ConfigScope::broker, "listener.name.a.ssl.key.password", "TRUE") ==
