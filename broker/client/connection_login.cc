@@ -61,8 +61,8 @@ ClientResult<> log_in_by_token(const Env& env, const ClientSecurity& security,
                                const SendToken& send, Time deadline) {
   const Result<std::string> token = get_bearer_token(env, security, deadline);
   if (!token)
-    return Error(token.error().code,
-                 "no token from " + security.token_url + ": " + token.error().detail);
+    return Error(token.error().code, "no token from " + web::shown_url(security.token_url) + ": " +
+                                         token.error().detail);
   const std::string status = TRY(send(sasl::bearer_token(*token)));
   if (status.empty()) return {};
   TRY(send("\1"));  // The broker waits for this byte before it refuses the login.

@@ -21,10 +21,12 @@ Result<> read_login(Properties properties, ClientSecurity& security) {
   const std::string name = in_capitals(first_of(properties, {"sasl.mechanism", "sasl.mechanisms"}));
   const std::optional<sasl::Mechanism> mechanism = sasl::mechanism_named(name);
   if (!mechanism) {
+    // A value with more than one word may have run into the line of the password.
+    const bool is_word = name.find_first_of(" \t=:,;") == std::string::npos;
     return Error(
         Errc::invalid_argument,
-        "sasl.mechanism: expected PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER, got '" +
-            name + "'");
+        "sasl.mechanism: expected PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER, got " +
+            (is_word ? "'" + name + "'" : "several words: give each key a line"));
   }
   security.mechanism = *mechanism;
 

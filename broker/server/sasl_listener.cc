@@ -86,6 +86,8 @@ Result<> SaslListener::enable_tokens(const SecuritySettings& own) {
     return Error(Errc::invalid_argument, "OAUTHBEARER needs sasl.oauthbearer." + std::string(key));
   };
   if (keys_url_.empty()) return needs("jwks.endpoint.url");
+  if (web::has_credentials(keys_url_))
+    return needs("jwks.endpoint.url without a user or a password");
   if (token_rules_.issuer.empty() && !own.sasl_oauthbearer_allow_unverified_issuer)
     return needs("expected.issuer");
   if (token_rules_.audiences.empty() && !own.sasl_oauthbearer_allow_unverified_audience)
@@ -119,7 +121,8 @@ void SaslListener::refresh_keys() {
   if (env_.clock.now() < next_read_) return;
   next_read_ = after(env_.clock.now(), std::min(issuer_pause, keys_interval_));
   if (const Result<> read = read_keys(); !read)
-    env_.trace.emit(keys_not_read, {{"url", keys_url_}, {"why", to_string(read.error())}});
+    env_.trace.emit(keys_not_read,
+                    {{"url", web::shown_url(keys_url_)}, {"why", to_string(read.error())}});
 }
 
 /// Validates a token. If its key is unknown, refreshes the issuer's keys and tries once more.

@@ -75,6 +75,13 @@ void add_user(CLI::App& app, UserOptions& options, Command& command) {
       "--password",
       [&options](const std::string& password) { options.password = Secret(password); },
       "The password, instead of stdin; other users of this machine can see it");
+  // The parser's own error would quote a password that was typed after the name.
+  set->add_option_function<std::vector<std::string>>(
+         "EXTRA",
+         [](const std::vector<std::string>&) {
+           throw CLI::ValidationError("expected only the user's name; give the password on stdin");
+         })
+      ->group("");
   set->add_option("--iterations", options.iterations,
                   "The number of iterations of the password hash")
       ->check(CLI::Range(4096, 16384))

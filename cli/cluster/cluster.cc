@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "base/shell_quote.h"
 #include "broker/admin/membership.h"
 #include "broker/protocol/error_code.h"
 #include "cli/admin/admin_command.h"
@@ -129,8 +130,8 @@ Result<> up(const ClusterOptions& options) {
   if (cluster->state().is_secure) {
     fmt::print(stderr,
                "The administrator's client file is {0}:\n  faultline topic list --command-config "
-               "{0}\n  kcat -F {0} -L\n",
-               cluster->client_file());
+               "{1}\n  kcat -F {1} -L\n",
+               cluster->client_file(), shell_quote(cluster->client_file()));
   }
 
   for (const std::int32_t id : started) TRY(cluster->wait_in_sync(id, options.timeout_ms));

@@ -41,6 +41,11 @@ Result<std::vector<Secret>> first_users_of(const FormatOptions& options) {
   std::vector<Secret> users = options.first_users;
   if (options.first_users_file.empty()) return users;
 
+  if (options.first_users_file.contains("password="))
+    return Error(Errc::invalid_argument,
+                 "--add-scram-file: expected the name of a file, or - for stdin. Write the user "
+                 "into that file, or pass it with --add-scram");
+
   // Another user, as after `runuser`, cannot open the pipe again as /dev/stdin.
   const Result<std::string> text =
       options.first_users_file == "-"

@@ -318,6 +318,9 @@ Result<> run_znode_command(const ZnodeOptions& options) {
 
   ClientConfig config{.servers = named->servers,
                       .session_timeout = std::chrono::milliseconds(options.timeout_ms)};
+  // ZooKeeper takes a text without a colon for the user's name, which every ACL would show.
+  if (!options.auth.empty() && !options.auth.reveal().contains(':'))
+    return Error(Errc::invalid_argument, "--auth: expected USER:PASSWORD");
   if (!options.auth.empty()) config.credentials = {{"digest", options.auth.reveal()}};
 
   const std::unique_ptr<RealWorld> world = TRY(

@@ -9,6 +9,7 @@ import shlex
 import pytest
 
 from support.markers import MARKER, RIGHT, WRONG, Session, commands, excerpt_with_marker
+from support.program import faultline
 
 PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required"
 JAAS_KEY = "listener.name.sasl_ssl.plain.sasl.jaas.config"
@@ -22,6 +23,7 @@ BAD_SETTINGS = (
     f'sasl.jaas.config={PLAIN} password="{WRONG}',
     f'{JAAS_KEY}={PLAIN} user_a={WRONG} "{WRONG}";',
     f"sasl.oauthbearer.jwks.endpoint.url=http://a:{WRONG}@127.0.0.1:1/keys",
+    f"sasl.mechanism=PLAIN sasl.password={WRONG}",
 )
 BAD_OPTIONS = (
     f"ssl.key.password:{WRONG}",
@@ -120,6 +122,19 @@ def clients_of(session):
         file = session.write("bad.properties", f"{common}sasl.password={WRONG}\n{lines}\n")
         session.run("topic", "list", "--command-config", file)
         session.run("assess", "--broker", file, "--producer", file, *ONE_RUN.split())
+    session.note(("user", "set"), faultline("user", "set", "bob", WRONG, status=2).text)
+    for url in (
+        f"a:{WRONG}@127.0.0.1:1/token",
+        f"a:{WRONG}/x@127.0.0.1:1",
+        f"127.0.0.1:1/?key={WRONG}",
+    ):
+        lines = f"sasl.mechanism=OAUTHBEARER\nsasl.oauthbearer.token.endpoint.url=http://{url}\n"
+        lines += f"sasl.oauthbearer.client.id=a\nsasl.oauthbearer.client.secret={WRONG}\n"
+        file = session.write("token.properties", common + lines)
+        assert (
+            "no token from"
+            in session.run("topic", "list", "--command-config", file, "--timeout=2s").stderr
+        )
     for setting in BAD_OPTIONS:
         session.run("config", "set", "broker", "1", setting, "--command-config", right)
 
@@ -137,6 +152,7 @@ def broker_and_its_directory(session):
     words = "format", "--node-id=1", "--cluster-id=c", "--standalone"
     for bad in user[:-1], user.replace("256", "1"), user.replace("4711", f",{WRONG}"):
         session.run(*words, "--data=data", "--add-scram", bad, status=2)
+    session.run(*words, "--data=data", "--add-scram-file", user, status=2)
     session.run(*words, "--data=data", "--add-scram", user, status=0)
 
     jaas = session.write("jaas.conf", f'KafkaServer {{ {PLAIN} user_a="{RIGHT}"; }};')
@@ -199,6 +215,7 @@ def zookeeper_and_its_client(session):
         for verb in "create /a --private", "ls /a", "get /a --stat", "set /a x", "delete /a":
             for auth in f"a:{RIGHT}", f"a:{WRONG}", WRONG:
                 session.run("znode", *verb.split(), "-s", address, "--auth", auth)
+        session.run("znode", "create", "/b", "--private", "-s", address, "--auth", WRONG, status=2)
         variables = {"FAULTLINE_ZNODE_AUTH": f"a:{RIGHT}"}
         session.run("znode", "watch", "/a", "-s127.0.0.1:1", "--timeout=100", variables=variables)
 

@@ -44,7 +44,7 @@ def readings(data):
 
 def excerpt_with_marker(data):
     for reading in readings(data):
-        if (at := reading.find(MARKER.encode())) >= 0:
+        if (at := reading.lower().find(MARKER.lower().encode())) >= 0:
             return reading[max(0, at - 100) : at + 40]
     return None
 

@@ -51,6 +51,22 @@ Result<std::string> body_of(std::string_view response) {
 
 }  // namespace
 
+bool has_credentials(std::string_view url) {
+  if (!url.starts_with("http://") && !url.starts_with("https://")) return false;
+  url.remove_prefix(url.find("//") + 2);
+  return url.substr(0, url.find_first_of("/?")).contains('@');
+}
+
+std::string shown_url(std::string_view url) {
+  std::string shown(url.substr(0, url.find('?')));
+  // A password may have a slash, so everything up to the last '@' goes.
+  const std::size_t slashes = shown.find("//");
+  const std::size_t at = shown.rfind('@');
+  if (shown.starts_with("http") && slashes < at && at != std::string::npos)
+    shown.erase(slashes + 2, at - slashes - 1);
+  return shown;
+}
+
 Result<std::string> read_url(const Env& env, std::string_view url, Time deadline,
                              const Form* form) {
   if (url.starts_with("file:"))
@@ -59,12 +75,17 @@ Result<std::string> read_url(const Env& env, std::string_view url, Time deadline
   const bool secure = url.starts_with("https://");
   if (!secure && !url.starts_with("http://"))
     return Error(Errc::invalid_argument, "expected a file:, http: or https: URL");
+  if (has_credentials(url))
+    return Error(Errc::invalid_argument, "a URL with a user or a password is not supported");
   url.remove_prefix(url.find("//") + 2);
   const std::string_view authority = url.substr(0, url.find('/'));
   const bool has_port = !authority.ends_with(']') && authority.find(':') != std::string_view::npos;
   const char* default_port = secure ? ":443" : ":80";
-  const Endpoint server =
-      TRY(parse_endpoint(std::string(authority).append(has_port ? "" : default_port)));
+  const Result<Endpoint> named =
+      parse_endpoint(std::string(authority).append(has_port ? "" : default_port));
+  // The parser's own error would quote what may be a part of a password.
+  if (!named) return Error(Errc::invalid_argument, "expected HOST or HOST:PORT after the scheme");
+  const Endpoint& server = *named;
 
   std::unique_ptr<Stream> stream = TRY(env.network.connect(server, deadline));
   if (secure) {

@@ -26,6 +26,12 @@ struct Form {
 Result<std::string> read_url(const Env& env, std::string_view url, Time deadline,
                              const Form* form = nullptr);
 
+/// Returns `url` for a message: without its user, password and query, which may hold secrets.
+std::string shown_url(std::string_view url);
+
+/// Returns whether an http: or https: URL has a user or a password, which read_url() cannot send.
+bool has_credentials(std::string_view url);
+
 /// Encodes `text` as a form value (application/x-www-form-urlencoded).
 std::string form_encoded(std::string_view text);
 
