@@ -3,6 +3,7 @@
 import re
 
 import pytest
+
 from containers.nodes import eventually, nodes_fixture  # noqa: F401
 from support.program import faultline
 

@@ -14,9 +14,10 @@ import time
 import confluent_kafka
 import pytest
 import wire
-from containers.nodes import eventually, nodes_fixture  # noqa: F401
 from kazoo.client import KazooClient
 from kazoo.exceptions import ZookeeperError
+
+from containers.nodes import eventually, nodes_fixture  # noqa: F401
 from support.program import ANY_STATUS, FAULTLINE, faultline
 
 pytestmark = pytest.mark.ci

@@ -7,6 +7,7 @@ import socket
 import subprocess
 
 import pytest
+
 from package.containerfile import instructions
 from support.program import FAULTLINE, ROOT, faultline
 

@@ -7,7 +7,6 @@ import subprocess
 import time
 
 import pytest
-from bench.versus.java import KAFKA_VERSION, fetch_jars
 from cluster import Cluster
 from confluent_kafka.admin import (
     AdminClient,
@@ -16,6 +15,8 @@ from confluent_kafka.admin import (
     ConfigResource,
     NewTopic,
 )
+
+from bench.versus.java import KAFKA_VERSION, fetch_jars
 from ecosystem.jvm import LOGGER, OPTIONS
 
 pytestmark = [pytest.mark.nightly(every=3), pytest.mark.serial, pytest.mark.needs("java", "mvn")]

@@ -22,7 +22,7 @@ def commands(path=()):
     """Returns the commands that the program's help lists below `path`, as tuples of words."""
     text = faultline(*path, "--help").stdout
     listed = text.partition("\nSubcommands:\n")[2].split("\n\n")[0] if path else text
-    names = re.findall(r"^  ([a-z][\w-]*)  ", listed, re.M)
+    names = re.findall(r"^  ([a-z][\w-]*)  ", listed, re.MULTILINE)
     return [command for name in names for command in commands((*path, name))] or [path]
 
 

@@ -4,12 +4,12 @@ import json
 import subprocess
 
 import pytest
+
 from bench.versus.clusters import wait_for
 from support.program import FAULTLINE
+from zookeeper import wire
 from zookeeper.case import TIMEOUT, Case
 from zookeeper.ensemble import SUPER
-
-from zookeeper import wire
 
 pytestmark = pytest.mark.ci
 
@@ -72,7 +72,7 @@ class WithoutKey(Case):
 
         def health(*options):
             command = [FAULTLINE, "health", "--zookeeper", servers, "--json", *options]
-            return subprocess.run(command, capture_output=True, timeout=TIMEOUT)
+            return subprocess.run(command, capture_output=True, timeout=TIMEOUT, check=False)
 
         wait_for("a healthy ensemble", lambda: health().returncode == 0)
         strict = health("--strict")

@@ -5,11 +5,11 @@ import ssl
 import subprocess
 
 import pytest
+from broker import Broker
 from certificates import Identity
-from support.program import FAULTLINE
 from test_tls import API_VERSIONS, TIMEOUT
 
-from broker import Broker
+from support.program import FAULTLINE
 
 pytestmark = pytest.mark.ci
 
@@ -159,7 +159,9 @@ def test_a_first_user_does_not_return_with_its_first_password(tmp_path):
             f"sasl.username=admin\nsasl.password={password}\n"
         )
         command = [FAULTLINE, *arguments, "-b", broker.address, "--command-config", client]
-        return subprocess.run(command, input=b"second\n", timeout=TIMEOUT).returncode == 0
+        return (
+            subprocess.run(command, input=b"second\n", timeout=TIMEOUT, check=False).returncode == 0
+        )
 
     with broker:
         assert succeeds("first", "user", "set", "admin", "--mechanism", "SCRAM-SHA-256")

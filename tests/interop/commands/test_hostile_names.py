@@ -12,10 +12,10 @@ import unicodedata
 import coordinators as requests
 import pytest
 import scraping
-from coordinators import QUICK, start_coordinators
-from support.program import ANY_STATUS, FAULTLINE, faultline
-
 from broker import wait_until
+from coordinators import QUICK, start_coordinators
+
+from support.program import ANY_STATUS, FAULTLINE, faultline
 
 pytestmark = pytest.mark.ci
 
@@ -186,7 +186,10 @@ def test_a_command_that_health_prints_can_be_pasted(tmp_path):
         wait_until(lambda: "stray list" in broker.run("health", status=ANY_STATUS), "the stray")
         command = re.search("`faultline (stray list.*)`", broker.run("health", status=ANY_STATUS))
         pasted = subprocess.run(
-            ["bash", "-c", '"$0" ' + command.group(1), FAULTLINE], capture_output=True, text=True
+            ["bash", "-c", '"$0" ' + command.group(1), FAULTLINE],
+            capture_output=True,
+            text=True,
+            check=False,
         )
         assert "copy-0" in pasted.stdout, pasted.stderr
 

@@ -5,11 +5,11 @@ import re
 
 import coordinators as requests
 import pytest
+from broker import Broker, wait_until
 from coordinators import QUICK, start_coordinators
-from support.program import ANY_STATUS, faultline
 from wire import Client, batch
 
-from broker import Broker, wait_until
+from support.program import ANY_STATUS, faultline
 
 pytestmark = pytest.mark.ci
 

@@ -11,9 +11,9 @@ import subprocess
 import sys
 from pathlib import Path
 
-from support.program import FAULTLINE, faultline
-
 from broker import wait_until
+
+from support.program import FAULTLINE, faultline
 
 CASE, KIND, *ADDRESSES = sys.argv[1:]
 CLIENT, PEER, METRICS = 9092, 9093, 9094

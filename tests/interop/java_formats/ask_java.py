@@ -6,7 +6,9 @@ from pathlib import Path
 
 def lines_of(command, inputs):
     text = "".join(one.hex() + "\n" for one in inputs)
-    ran = subprocess.run(command, input=text, capture_output=True, text=True, timeout=600)
+    ran = subprocess.run(
+        command, input=text, capture_output=True, text=True, timeout=600, check=False
+    )
     lines = ran.stdout.splitlines()
     assert len(lines) == len(inputs), ran.stderr
     return lines

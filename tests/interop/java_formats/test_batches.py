@@ -7,12 +7,12 @@ import random
 
 import pytest
 import wire
-from bench.versus.java import KAFKA_VERSION, fetch_jars
+from broker import Broker
 from java_formats import generated_batches
 from java_formats.ask_java import ask_java
 from java_formats.generated_batches import CODECS
 
-from broker import Broker
+from bench.versus.java import KAFKA_VERSION, fetch_jars
 
 pytestmark = [pytest.mark.ci, pytest.mark.needs("java", "mvn")]
 

@@ -9,6 +9,7 @@ import subprocess
 import pytest
 import wire
 from java_formats.ask_java import ask_java, lines_of
+
 from support.program import BUILD, FAULTLINE, faultline
 
 TOKENS = (

@@ -4,11 +4,10 @@ from pathlib import Path
 
 import pytest
 import wire
+from broker import kcat, wait_until
 from cluster import Cluster
 from java_formats import frames
 from java_formats.generated_batches import Case, record
-
-from broker import kcat, wait_until
 
 pytestmark = [pytest.mark.ci, pytest.mark.needs("kcat")]
 

@@ -5,12 +5,12 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from bench.versus.java import fetch_jars
+from broker import Broker
 from keys.reference import keys_in
-from support.program import faultline
 from wire import BROKER, SET, TOPIC, Client
 
-from broker import Broker
+from bench.versus.java import fetch_jars
+from support.program import faultline
 
 pytestmark = [pytest.mark.ci, pytest.mark.needs("java", "mvn")]
 

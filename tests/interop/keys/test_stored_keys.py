@@ -4,11 +4,11 @@ import re
 import shutil
 from pathlib import Path
 
+from broker import Broker
 from cluster import Cluster
-from support.program import ROOT, faultline
 from wire import BROKER, SET, Client
 
-from broker import Broker
+from support.program import ROOT, faultline
 
 INVALID_REQUEST = 42
 NOT_IN_FORCE = {

@@ -6,8 +6,9 @@ import zipfile
 from pathlib import Path
 
 import pytest
-from bench.versus.java import fetch_jars
 from keys.reference import keys_in
+
+from bench.versus.java import fetch_jars
 from support.program import ROOT, faultline
 from zookeeper.ensemble import ZOOKEEPER_VERSION
 

@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 import wire
+from broker import Broker, wait_until
 from cluster import Cluster
-from support.program import faultline
 from wire import DELETE, NO_ID, SET, TOPIC, Client
 
-from broker import Broker, wait_until
+from support.program import faultline
 
 # The keys that MirrorMaker 2 deletes for a topic of Kafka 3.9 that has only retention.ms.
 AT_DEFAULT = """cleanup.policy compression.gzip.level compression.lz4.level compression.type

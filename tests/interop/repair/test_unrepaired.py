@@ -5,9 +5,9 @@ import pathlib
 import subprocess
 
 import pytest
-from support.program import FAULTLINE
-
 from broker import Broker, wait_until
+
+from support.program import FAULTLINE
 
 pytestmark = pytest.mark.ci
 
@@ -17,7 +17,9 @@ class DamagedBroker(Broker):
 
     def run(self, *arguments, **options):
         command = [FAULTLINE, *arguments, "-b", self.address]
-        return subprocess.run(command, capture_output=True, text=True, timeout=60, **options)
+        return subprocess.run(
+            command, capture_output=True, text=True, timeout=60, check=False, **options
+        )
 
     def damage(self):
         self.run("topic", "create", "orders", "--set", "segment.bytes=300", check=True)
