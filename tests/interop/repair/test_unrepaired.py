@@ -15,10 +15,10 @@ pytestmark = pytest.mark.ci
 class DamagedBroker(Broker):
     """The second record of `orders` is damaged, in a segment that no recovery reads."""
 
-    def run(self, *arguments, **options):
+    def run(self, *arguments, check=False, **options):
         command = [FAULTLINE, *arguments, "-b", self.address]
         return subprocess.run(
-            command, capture_output=True, text=True, timeout=60, check=False, **options
+            command, capture_output=True, text=True, timeout=60, check=check, **options
         )
 
     def damage(self):
