@@ -123,18 +123,6 @@ def clients_of(session):
         session.run("topic", "list", "--command-config", file)
         session.run("assess", "--broker", file, "--producer", file, *ONE_RUN.split())
     session.note(("user", "set"), faultline("user", "set", "bob", WRONG, status=2).text)
-    for url in (
-        f"a:{WRONG}@127.0.0.1:1/token",
-        f"a:{WRONG}/x@127.0.0.1:1",
-        f"127.0.0.1:1/?key={WRONG}",
-    ):
-        lines = f"sasl.mechanism=OAUTHBEARER\nsasl.oauthbearer.token.endpoint.url=http://{url}\n"
-        lines += f"sasl.oauthbearer.client.id=a\nsasl.oauthbearer.client.secret={WRONG}\n"
-        file = session.write("token.properties", common + lines)
-        assert (
-            "no token from"
-            in session.run("topic", "list", "--command-config", file, "--timeout=2s").stderr
-        )
     for setting in BAD_OPTIONS:
         session.run("config", "set", "broker", "1", setting, "--command-config", right)
 
@@ -146,7 +134,47 @@ def clients_of(session):
     (session.folder / "drill/fault.log").unlink()
 
 
+def urls_of_an_issuer(session):
+    urls = f"a:{WRONG}@127.0.0.1:1/keys", f"a:{WRONG}/x@127.0.0.1:1", f"127.0.0.1:1/?key={WRONG}"
+    settings = (
+        "listeners=SASL_PLAINTEXT://127.0.0.1:0\nsasl.enabled.mechanisms=OAUTHBEARER\n"
+        "sasl.oauthbearer.expected.issuer=a\nsasl.oauthbearer.expected.audience=a\n"
+        "sasl.oauthbearer.jwks.endpoint.url="
+    )
+    client = (
+        "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\n"
+        f"sasl.oauthbearer.client.id=a\nsasl.oauthbearer.client.secret={WRONG}\n"
+        "sasl.oauthbearer.token.endpoint.url=http://"
+    )
+
+    def broker_with(url):
+        return (
+            "broker",
+            "--data=tokens",
+            "--config",
+            session.write("issuer.properties", settings + url),
+        )
+
+    refused = session.run(*broker_with(f"http://{urls[0]}"), timeout=60)
+    assert "without a user or a password" in refused.stderr
+    with session.serving(*broker_with(f"http://{urls[2]}")):
+        pass
+
+    # No token is checked, so any number will do for the modulus.
+    modulus = base64.urlsafe_b64encode(b"\xff" * 258).decode()
+    key = {"kty": "RSA", "kid": "a", "alg": "RS256", "n": modulus, "e": "AQAB"}
+    keys = session.write("keys.json", json.dumps({"keys": [key]}))
+    with session.serving(*broker_with(f"file:{session.folder / keys}")) as address:
+        for url in urls:
+            file = session.write("token.properties", client + url)
+            ran = session.run(
+                "topic", "list", "-b", address, "--command-config", file, "--timeout=2s"
+            )
+            assert "no token from" in ran.stderr
+
+
 def broker_and_its_directory(session):
+    urls_of_an_issuer(session)
     session.stores = ["data", "other"]
     user = f"SCRAM-SHA-256=[name=a,password={RIGHT}]"
     words = "format", "--node-id=1", "--cluster-id=c", "--standalone"
