@@ -111,7 +111,7 @@ Result<> PeerPort::serve(Stream& stream) {
 Result<> PeerPort::admit_member(Stream& stream, const Slice& first,
                                 const std::optional<ProcessToken>& token) {
   const raft::ReplicaKey sender = TRY(quorum::decode_message(first)).message.from;
-  const Result<> checked = members_.check(
+  Result<> checked = members_.check(
       sender.node.value(), token,
       [this](std::int32_t id, const Endpoint& address) { return ask(id, address).has_value(); });
   if (checked) return {};
