@@ -1,9 +1,11 @@
 """Fills a cluster with every kind of record of a metadata.version, and reads all of it back. Both
-use librdkafka, so they do not depend on what one of our commands prints."""
+use other people's clients, so they do not depend on what one of our commands prints."""
 
+import contextlib
 import hashlib
 import time
 
+import kafka
 from confluent_kafka import (
     OFFSET_BEGINNING,
     Consumer,
@@ -174,9 +176,11 @@ def dynamic_settings(client, kind, name):
 
 
 def read_topics(address, client):
-    listed = client.list_topics(timeout=SECONDS)
-    names = [name for name in listed.topics if not name.startswith("__")]
+    # The oldest programs refuse librdkafka's request for all topics.
+    with contextlib.closing(kafka.KafkaConsumer(bootstrap_servers=address)) as consumer:
+        names = sorted(name for name in consumer.topics() if not name.startswith("__"))
     for name, topic in done(client.describe_topics(TopicCollection(names))).items():
+        listed = client.list_topics(name, timeout=SECONDS)
         yield f"topic {name}", [str(topic.topic_id), dynamic_settings(client, "TOPIC", name)]
         for number, partition in listed.topics[name].partitions.items():
             yield f"replicas of {name}-{number}", partition.replicas

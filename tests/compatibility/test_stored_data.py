@@ -25,7 +25,8 @@ def differences(stored, read, place=""):
     return [line for name, old, new in pairs for line in differences(old, new, name)]
 
 
-def test_the_release_has_each_kind_of_fixture():
+def test_each_level_has_a_broker_and_a_cluster_and_the_release_has_all_kinds():
+    assert {(kind, commit) for kind in ("broker", "cluster") for commit in LEVELS} <= set(STORED)
     kinds = [kind for kind, commit in STORED if commit == RELEASE]
     assert kinds == ["broker", "cluster", "results", "zookeeper"]
 
