@@ -60,7 +60,7 @@ function(faultline_add_test_programs)
     endif()
     add_dependencies(unit_tests ${target})
     add_test(NAME ${name} COMMAND ${target})
-    set_tests_properties(${name} PROPERTIES LABELS unit PROCESSORS 2 COST 60)
+    set_tests_properties(${name} PROPERTIES LABELS unit PROCESSORS 2 COST 60 SKIP_RETURN_CODE 77)
   endforeach()
 endfunction()
 

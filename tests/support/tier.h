@@ -27,4 +27,8 @@ Integer fewer_if_quick(Integer count) {
   return test_tier() == "quick" ? count / 5 : count;
 }
 
+/// Reports that the current case lacks something on this machine. The case then returns. From the
+/// tier ci on, and in all of .ci/run, that is a failure.
+void skip_test(std::string_view reason);
+
 }  // namespace faultline

@@ -7,6 +7,7 @@
 #include "app/queues/queue_log.h"
 #include "base/text.h"
 #include "catch2.h"
+#include "tier.h"
 #include "traces.h"
 
 namespace faultline::harness {
@@ -170,7 +171,7 @@ TEST_CASE("queues: a hash holds popped messages only if the program also removes
 
 TEST_CASE(
     "queues: JetStream redelivers after Nak, and only the server can say that a message is gone") {
-  if (kind_named("nats") == nullptr) return;  // The build may lack any server.
+  if (kind_named("nats") == nullptr) return skip_test("needs the part app/nats of the build");
   QueueConversation with("nats", "S {}");
   with.receive("MSG in 1 $JS.ACK.S.c.1.1.1.0.2 6\r\nid0000\r\n");
   with.receive("HMSG in 1 $JS.ACK._.account.S.c.1.2.2.0.1.x 12 18\r\nNATS/1.0\r\n\r\nid0001\r\n");

@@ -20,6 +20,7 @@
 #include "open_world.h"
 #include "runtime/asio/real_world.h"
 #include "runtime/sync.h"
+#include "tier.h"
 
 using namespace faultline;
 
@@ -80,7 +81,7 @@ TEST_CASE(
 
 TEST_CASE(
     "backend: epoll and io_uring run in one process at the same time and talk to each other") {
-  if (!uring_available()) return;
+  if (!uring_available()) return skip_test("needs io_uring");
   constexpr int rounds = 1000;
   std::promise<Endpoint> where;
   std::thread server([&] {
@@ -121,7 +122,7 @@ TEST_CASE(
 TEST_CASE(
     "backend: a cancelled read ends no other connection's read, however long the ring has been in "
     "use") {
-  if (!uring_available()) return;
+  if (!uring_available()) return skip_test("needs io_uring");
   constexpr int connections = 100;
   constexpr int entries_in_ring = 16384;  // Asio's io_uring_service::ring_size
   open_world(IoBackend::uring)->run([&](Env& env) {
