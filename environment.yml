@@ -6,6 +6,7 @@ channels:
   - nodefaults
 dependencies:
   - clangxx 22.*
+  - libstdcxx-devel_linux-64 >=16  # On arm64, this is libstdcxx-devel_linux-aarch64.
   - sysroot_linux-64 2.34.*  # On arm64, this is sysroot_linux-aarch64.
   - binutils  # The compiler brings ar only under a prefixed name, which CMake does not find.
   - cmake >=4.4

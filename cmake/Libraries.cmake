@@ -19,6 +19,7 @@ if(FAULTLINE_SANITIZE OR FAULTLINE_TSAN OR FAULTLINE_COVERAGE OR CMAKE_CROSSCOMP
       "and delete ${CMAKE_BINARY_DIR}\n")
   endif()
 endif()
+include(StandardLibrary)
 
 find_package(Threads REQUIRED)
 find_package(PkgConfig QUIET)

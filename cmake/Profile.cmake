@@ -9,17 +9,6 @@ if(FAULTLINE_LIGHT OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   set(FAULTLINE_PROFILE "")
 endif()
 
-# clang takes the C++ library of the newest GCC that it knows of. But the full build goes into the
-# Debian package, which must run with Debian's library, and the profile is of that one's templates.
-if(FAULTLINE_PROFILE AND NOT CMAKE_CROSSCOMPILING AND CMAKE_CXX_COMPILER MATCHES "^/usr/bin/")
-  file(GLOB archives /usr/lib/gcc/${CMAKE_LIBRARY_ARCHITECTURE}/*/libstdc++.a)
-  if(archives)
-    list(SORT archives COMPARE NATURAL)
-    list(GET archives -1 archive)
-    cmake_path(GET archive PARENT_PATH folder)
-    string(APPEND CMAKE_CXX_FLAGS " --gcc-install-dir=${folder}")
-  endif()
-endif()
 set(names "SHELL:-mllvm -static-func-full-module-prefix=false")
 
 if(FAULTLINE_PROFILE STREQUAL "record")

@@ -16,7 +16,7 @@ known=$(dpkg-query --control-show "libstdc++6:$(dpkg --print-architecture)" symb
 for needed in $(objdump -p "$program" | grep -oE '(GLIBCXX|CXXABI)_[0-9.]+$'); do
   [[ $known != *" $needed@"* ]] || continue
   echo "$program needs $needed, which Debian's libstdc++6 does not have." >&2
-  echo "Package the full build instead: ./dev package" >&2
+  echo "Let ./dev package link the program, without --program." >&2
   exit 1
 done
 
@@ -44,7 +44,8 @@ done
 # These libraries are compiled into the program, and their licences ask that their notices go with
 # it.
 mkdir licenses
-for library in libcli11-dev libfmt-dev libjs-dygraphs libtomlplusplus-dev nlohmann-json3-dev; do
+for library in libboost1.81-dev libcli11-dev libfmt-dev libjemalloc-dev libjs-dygraphs libre2-dev \
+  libsnappy-dev libtomlplusplus-dev libyaml-cpp-dev nlohmann-json3-dev; do
   cp "/usr/share/doc/$library/copyright" "licenses/${library%-dev}"
 done
 

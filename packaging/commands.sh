@@ -23,11 +23,11 @@ cmd_package() {
   is_debian_12 ||
     die "the package is made on Debian 12, because it depends on that system's libraries"
   need "${BUILD_PACKAGES[@]}" "${DEBIAN_PACKAGES[@]}"
-  [[ -n $program ]] || { with_app && build_program; }
+  [[ -n $program ]] || { with_app && build_program faultline_packaged; }
   locked package
   say "making the package"
-  package=$("$ROOT/packaging/build.sh" "${program:-$ROOT/build/$PRESET/cli/faultline}" \
-    "$ROOT/build/package")
+  package=$("$ROOT/packaging/build.sh" \
+    "${program:-$ROOT/build/$PRESET/packaged/faultline_packaged}" "$ROOT/build/package")
   printf '%s\n' "$package"
   [[ $test != no ]] || return 0
   need "${DEBIAN_TEST_PACKAGES[@]}"

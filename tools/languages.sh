@@ -1,5 +1,5 @@
-# The tools that Debian has only in releases that are too old: CMake, Python, Go, Java and Node.js.
-# One that is in PATH and is new enough is used. Otherwise it comes from conda-forge, into
+# The tools that Debian has only in releases that are too old: CMake, GCC, Python, Go, Java and
+# Node.js. One that is in PATH and is new enough is used. Otherwise it comes from conda-forge, into
 # build/tools. tools/packages.sh sources this file.
 # shellcheck shell=bash disable=SC2034
 
@@ -19,10 +19,32 @@ need_tool() {
 
 install_tool() {
   [[ ! -e $1/installed ]] || return 0
-  say "installing '$2' from conda-forge into ${1#"$ROOT"/}"
+  say "installing '${*:2}' from conda-forge into ${1#"$ROOT"/}"
   rm -rf "$1"
   "$(conda_program)" create --yes --quiet --prefix "$1" --override-channels --channel conda-forge \
-    "$2" >&2 && touch "$1/installed"
+    "${@:2}" >&2 && touch "$1/installed"
+}
+
+# install_gcc_libraries ARCH: GCC's C++ library and start-up code, without its compiler.
+install_gcc_libraries() {
+  local prefix=$ROOT/build/tools/gcc-libraries-$1 platform=linux-${1/x86_64/64}
+  [[ ! -e $prefix/installed ]] || return 0
+  [[ -n $(conda_program) ]] ||
+    die "this needs GCC 16 or newer for $1, or micromamba to install its C++ library with"
+  (locked tools && install_tool "$prefix" lib{stdcxx,gcc}-devel_"$platform>=16") ||
+    die "conda-forge did not provide the C++ library of GCC 16 for $1"
+}
+
+# Tells CMake where clang finds the C++ library of GCC 16: cmake/StandardLibrary.cmake.
+need_gcc_libraries() {
+  local archives
+  if has_version 16 g++; then
+    archives=("$(g++ -print-libgcc-file-name)")
+  else
+    install_gcc_libraries "$HOSTTYPE"
+    archives=("$ROOT/build/tools/gcc-libraries-$HOSTTYPE"/lib/gcc/*/*/libgcc.a)
+  fi
+  export FAULTLINE_GCC_DIR=${FAULTLINE_GCC_DIR:-${archives[0]%/*}}
 }
 
 # Go 1.21 and later fetch the release that a go.mod names by themselves.

@@ -172,6 +172,7 @@ choose_toolchain() {
     { [[ -z $(missing_packages "${BUILD_PACKAGES[@]}") ]] || can_install; }; then
     TOOLCHAIN=apt JEMALLOC=libjemalloc.so.2
     need_tool CMake 4.4 cmake 'cmake>=4.4'
+    need_gcc_libraries
   elif [[ ! -f $ROOT/build/$PRESET/build.ninja && -n $(conda_program) ]]; then
     use_conda
   elif [[ -z $(missing_tools) ]]; then

@@ -1,13 +1,20 @@
 #!/usr/bin/env bash
-# link.sh LIST COMMAND...: runs a link command with the static archive in place of each shared
-# library. It writes the archives' paths to LIST, from which a release finds their licences.
+# link.sh WHICH LIST COMMAND...: runs a link command with static archives in place of shared
+# libraries. It writes the archives' paths to LIST, from which a release finds their licences.
+#
+# WHICH is `all`, or `c++` for only those that need the C++ library. They would load the system's
+# copy of it beside the program's own.
 set -euo pipefail
 
-list=$1
-shift
+which=$1 list=$2
+shift 2
 command=()
 : >"$list"
 for word in "$@"; do
+  if [[ $which == c++ && $word == *.so* && $(objdump -p "$word" 2>&1) != *libstdc++.so* ]]; then
+    command+=("$word")
+    continue
+  fi
   case ${word##*/} in
     # Portable.cmake supplies fmt. The program has compiled toml++ from its headers.
     libfmt.so* | libtomlplusplus.so*) continue ;;

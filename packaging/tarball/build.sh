@@ -8,7 +8,7 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 portable=$1 sysroot=$2 stage=$3 arch=$4 version=$5 out=$6
 # The link lists its archives. These packages get into the program in other ways.
 UNLISTED=(libboost1.81-dev libcli11-dev libfmt-dev libisal-dev libnats-dev libtomlplusplus-dev
-  nlohmann-json3-dev libstdc++-12-dev libc6-dev)
+  nlohmann-json3-dev libc6-dev)
 LGPL=(libseccomp-dev nettle-dev)
 umask 022
 

@@ -70,9 +70,9 @@ cmd_bench() {
     need "${IMAGE_TEST_PACKAGES[@]}"
     need_java
     with_app
-    build_program
+    build_program faultline_packaged
     PYTHONPATH=$ROOT/tests exec "$PYTHON" -B -m containers.bench \
-      --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
+      --program "$ROOT/build/$PRESET/packaged/faultline_packaged" "${@:2}"
   fi
   if [[ ${1:-} == shrink || ${1:-} == releases ]]; then
     [[ $1 == shrink ]] || need_java

@@ -6,7 +6,7 @@ import os
 
 import pytest
 
-from support.program import BUILD, dev
+from support.program import BUILD, FAULTLINE, ROOT, build_description, dev, faultline
 
 pytestmark = pytest.mark.ci
 
@@ -51,6 +51,35 @@ def test_the_real_backend_with_thread_sanitizer():
 def test_the_other_fuzzers_compile_and_replay_their_seeds():
     names = [line.split("\t")[0] for line in (BUILD / "fuzzers.txt").read_text().splitlines()]
     dev_as_ci("fuzz", "0", *(name for name in names if name not in FUZZED))
+
+
+@pytest.mark.compiles
+def test_gcc_builds_everything_and_gives_the_same_runs():
+    """It does not optimise, so that it fits into a shard. The night has an optimised build."""
+    build = ROOT / "build/gcc"
+    settings = "-DCMAKE_CXX_COMPILER=g++", "-DCMAKE_C_COMPILER=gcc", "-DCMAKE_CXX_FLAGS_RELEASE=-O0"
+    cmake = [build_description()["cmake"]]
+    summary = faultline("-S", ROOT, "-B", build, "-G", "Ninja", *settings, program=cmake).text
+    assert "leaves out" not in summary
+    faultline("--build", build, "-j", os.process_cpu_count(), program=cmake, timeout=3000)
+    assert faultline("app", "--help", program=[build / "cli/faultline"]).stdout
+
+    words = (
+        "run",
+        "leader-crash",
+        "--set",
+        "duration=3s",
+        "--set",
+        "checks.require={}",
+        "--seeds",
+        "1..3",
+        "--json",
+    )
+    hashes = [
+        [seed["hash"] for seed in faultline(*words, program=[one], status=None).json["seeds"]]
+        for one in (FAULTLINE, build / "cli/faultline")
+    ]
+    assert len(hashes[0]) == 3 and hashes[0] == hashes[1]
 
 
 @pytest.mark.compiles

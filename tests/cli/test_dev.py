@@ -80,6 +80,16 @@ def test_without_root_the_environment_is_made_if_conda_is_there(on_system):
     assert "env create" in said and "micromamba could not make the environment" in said
 
 
+def test_the_cxx_library_is_that_of_gcc_16_or_comes_from_conda_forge(on_system):
+    command = 'locked() { :; }; need_gcc_libraries; echo "$FAULTLINE_GCC_DIR"'
+    assert "GCC 16 or newer" in on_system("debian-12", command, 2, **versions(**{"g++": "12.2.0"}))
+
+    said = on_system("debian-12", command, micromamba='echo "$@"', rm="", touch="")
+    assert "libstdcxx-devel_linux" in said and "clone/build/tools/gcc-libraries-" in said
+    newer = {"g++": "if [ $1 = --version ]; then echo 16.2.0; else echo /gcc/16/libgcc.a; fi"}
+    assert on_system("debian-12", command, **newer) == "/gcc/16\n"
+
+
 def test_a_mac_gets_the_help_and_an_alternative(folder):
     (folder / "uname").write_text("#!/bin/sh\necho Darwin\n")
     (folder / "uname").chmod(0o755)

@@ -39,7 +39,7 @@ def program_of(commit):
         "CMAKE_CXX_SCAN_FOR_MODULES": "OFF",
         "CMAKE_BUILD_TYPE": "Release",
         # The older commits lack includes that the library of their time provided by the way.
-        "CMAKE_CXX_FLAGS": "-w --gcc-install-dir=/usr/lib/gcc/x86_64-linux-gnu/12",
+        "CMAKE_CXX_FLAGS": f"-w --gcc-install-dir=/usr/lib/gcc/{os.uname().machine}-linux-gnu/12",
         "CMAKE_CXX_FLAGS_RELEASE": "-O0",
         "FAULTLINE_LIGHT": "ON",
         "FAULTLINE_APP": "OFF",

@@ -24,9 +24,8 @@ BROKERS = "127.0.0.1:9092,127.0.0.1:9093,127.0.0.1:9094"
 
 @pytest.fixture(scope="module")
 def shared_engine():
-    # Only the full build is sure to run with Debian's C++ library: cmake/Profile.cmake.
-    dev("build", "--app", "--full")
-    with engine_with_image(ROOT / "build/release/cli/faultline") as engine:
+    dev("build", "--app", "release", "faultline_packaged")
+    with engine_with_image(ROOT / "build/release/packaged/faultline_packaged") as engine:
         yield engine
 
 

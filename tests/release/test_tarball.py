@@ -98,7 +98,7 @@ class Files(unittest.TestCase):
         sources = run("dpkg-query", "--show", "--showformat=${source:Package} ", *libraries).split()
         for top in unpacked.values():
             self.assertIn("Apache License", (top / "LICENSE").read_text())
-            for name in (*sources, "gcc-12", "common-licenses/LGPL-2.1", "common-licenses/LGPL-3"):
+            for name in (*sources, "common-licenses/LGPL-2.1", "common-licenses/LGPL-3"):
                 self.assertTrue((top / "licenses" / name).read_bytes(), name)
 
     def test_the_release_has_the_source_of_the_libraries_under_the_lgpl(self):
