@@ -147,10 +147,9 @@ class Case:
 
 
 class Operator:
-    def __init__(self, case, servers, authorities, draw, is_mixed):
+    def __init__(self, case, servers, authorities, draw):
         self.case, self.servers, self.authorities = case, servers, authorities
         self.order = draw.sample(servers.nodes, len(servers.nodes))
-        self.is_mixed = is_mixed
         self.undo = []  # Each changed node, with its stores before the mistake.
 
     def await_health(self, what):
@@ -165,7 +164,7 @@ class Operator:
             found = [each for each in problems if each["id"] in TLS_PROBLEMS]
             return (succeeds or found) and [found]
 
-        if self.case.waits_for_reload or self.is_mixed:
+        if self.case.waits_for_reload:
             time.sleep(RELOAD_SECONDS)
         result = soon(verdict)
         require(result, "health fails, and does not say that TLS is the cause")
@@ -257,18 +256,13 @@ def run_case(seed, options):
     draw = random.Random(seed)
     case = Case.sample(seed, draw)
     programs = dict.fromkeys((0, *case.servers.nodes), options.program)
-    if options.older:
-        # An older node reports nothing about its files, so only correct changes have an oracle.
-        if case.change not in CORRECT:
-            return None
-        programs |= dict.fromkeys(draw.sample(sorted(programs), 2), options.older)
 
     folder = pathlib.Path(tempfile.mkdtemp(prefix="faultline-tls-"))
     authorities = Authorities(folder / "authorities")
     print(f"seed {seed}: {case}", flush=True)
     with case.servers(folder, programs, authorities, case.asks_for_certificates) as servers:
         try:
-            outcome = Operator(case, servers, authorities, draw, bool(options.older)).run()
+            outcome = Operator(case, servers, authorities, draw).run()
         except Broken as broken:
             print(f"  BROKEN: {broken}\n  the logs are in {folder}", flush=True)
             return False
@@ -286,21 +280,18 @@ def main():
     parser.add_argument("--seed", type=int, default=0, help="the first seed")
     parser.add_argument("--cases", type=int, help="stop after this many cases")
     parser.add_argument("--budget", type=int, default=1200, help="seconds in which cases begin")
-    parser.add_argument("--older", type=program, help="mix in this release; correct changes only")
     options = parser.parse_args()
 
     limit, results = time.monotonic() + options.budget, {}
     for seed in itertools.count(options.seed):
         if len(results) == options.cases or (results and time.monotonic() >= limit):
             break
-        if (held := run_case(seed, options)) is not None:
-            results[seed] = held
+        results[seed] = run_case(seed, options)
 
     broken = [seed for seed, held in results.items() if not held]
     print(f"{len(broken)} of {len(results)} cases are broken")
     if broken:
-        older = f" --older {options.older}" if options.older else ""
-        print(f"{sys.argv[0]} {options.program}{older} --seed {broken[0]} --cases 1")
+        print(f"{sys.argv[0]} {options.program} --seed {broken[0]} --cases 1")
     return 1 if broken else 0
 
 

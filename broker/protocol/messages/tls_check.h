@@ -68,7 +68,7 @@ struct TlsFinding {
 };
 
 struct TlsReport {
-  /// The nodes that have TLS and have run the check. Older releases ignore the request.
+  /// The nodes that have TLS and have run the check.
   std::vector<std::int32_t> nodes;
   std::vector<TlsFinding> findings;
 
