@@ -1,12 +1,12 @@
 # Further links of the objects of `faultline`, for machines that lack GCC 16's C++ library:
 # docs/internals/design/build.md#the-portable-program.
 #
-#   faultline_portable   the program of a release, in build/PRESET/portable. It needs only glibc 2.34
-#   faultline_packaged   that of the Debian package, in build/PRESET/packaged. It shares the system's
-#                        C libraries, such as OpenSSL
+#   faultline_portable   the program of a release, in build/PRESET/portable. It needs only glibc
+#   faultline_packaged   that of the Debian package, in build/PRESET/packaged. It shares the
+#                        system's C libraries, such as OpenSSL
 set(FAULTLINE_PORTABLE ${PROJECT_SOURCE_DIR}/packaging/portable)
 
-# faultline_relink(NAME WHICH [SOURCES file...] [ARCHIVES file...]): WHICH is an argument of link.sh.
+# faultline_relink(NAME WHICH [SOURCES file...] [ARCHIVES file...]): link.sh explains WHICH.
 function(faultline_relink NAME WHICH)
   cmake_parse_arguments(ARG "" "" "SOURCES;ARCHIVES" ${ARGN})
   set(target faultline_${NAME})

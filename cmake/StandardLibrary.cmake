@@ -1,8 +1,8 @@
 # Every build takes the C++ library of GCC 16 or newer, so that code which passes CI also compiles
 # for a release: docs/internals/design/build.md#one-standard-library.
 #
-# clang takes the newest library that lies in a folder of the system. FAULTLINE_GCC_DIR names another
-# one: the folder that has libstdc++.a. ./dev sets it, and so does the toolchain of the cross build.
+# clang takes the newest library that lies in a folder of the system. If that is too old, it gets
+# the one in FAULTLINE_GCC_DIR, the folder that has libstdc++.a. ./dev sets that variable.
 set(FAULTLINE_GCC_DIR "$ENV{FAULTLINE_GCC_DIR}" CACHE PATH
   "For clang: the folder with libstdc++.a of GCC 16 or newer, if it does not take that by itself")
 
