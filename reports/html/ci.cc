@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "reports/html/markup.h"
 
@@ -39,7 +40,35 @@ std::string case_xml(std::string_view suite, const TestCase& test) {
                      markup(test.message), markup(test.details));
 }
 
+Status status_of_part(const Part& part) {
+  if (part.is_skipped()) return Status::skipped;
+  switch (part.outcome()) {
+    case Outcome::passed: return part.reason.empty() ? Status::passed : Status::affected;
+    case Outcome::interrupted: return Status::skipped;
+    case Outcome::failed:
+    case Outcome::liveness_violated:
+    case Outcome::tested_nothing: return Status::failure;
+    case Outcome::error:
+    case Outcome::not_deterministic:
+    case Outcome::no_verdict: break;
+  }
+  return Status::error;
+}
+
 }  // namespace
+
+std::vector<TestCase> test_cases_of(const Conclusion& conclusion) {
+  std::vector<TestCase> cases;
+  for (Part& part : conclusion.parts()) {
+    cases.push_back({.name = std::move(part.name),
+                     .file = std::move(part.file),
+                     .status = status_of_part(part),
+                     .type = part.rule.empty() ? std::string(id_of(part.outcome())) : part.rule,
+                     .message = std::move(part.reason),
+                     .details = std::move(part.details)});
+  }
+  return cases;
+}
 
 TestCase test_case_of(const Summary& summary) {
   const bool untrusted = summary.verdict == "crashed" || summary.verdict == "internal error" ||

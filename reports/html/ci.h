@@ -9,7 +9,9 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "reports/conclusion.h"
 #include "reports/html/summary.h"
 
 namespace faultline::reports {
@@ -28,6 +30,8 @@ struct TestCase {
 };
 
 TestCase test_case_of(const Summary& summary);
+/// Returns a case for each of Conclusion::parts().
+std::vector<TestCase> test_cases_of(const Conclusion& conclusion);
 
 /// `seconds` is the wall time of all cases together.
 std::string junit_xml(std::string_view suite, std::span<const TestCase> cases, double seconds = 0);
