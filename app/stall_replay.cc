@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <csignal>
-#include <nlohmann/json.hpp>
 
 #include "app/check/invariants.h"
 #include "app/check/verdict.h"
@@ -10,12 +9,19 @@
 #include "app/explain/code_leads.h"
 #include "app/model/applications.h"
 #include "app/prepare.h"
+#include "base/json_fields.h"
 
 namespace faultline::harness {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(InstanceDumps, application, node, has_stalled, keeps_exiting,
-                                   was_running, dumps, opened_files)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StallReplay, instances, earlier_stall_ns)
+static void list_fields(const JsonFields& field, InstanceDumps& it) {
+  field("application", it.application)("node", it.node)("has_stalled", it.has_stalled);
+  field("keeps_exiting", it.keeps_exiting)("was_running", it.was_running)("dumps", it.dumps);
+  field("opened_files", it.opened_files);
+}
+
+static void list_fields(const JsonFields& field, StallReplay& it) {
+  field("instances", it.instances)("earlier_stall_ns", it.earlier_stall_ns);
+}
 
 namespace {
 
@@ -186,11 +192,10 @@ StallReplay replay_for_stall(const Scenario& sampled, std::uint64_t seed,
                              StallReplayOptions options, const ReplayPool& pool) {
   // A program's lines need not be UTF-8.
   const auto replay = [&](std::uint64_t) {
-    return nlohmann::json(StallReplayer(options).run(sampled, seed))
-        .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+    return to_json_line(StallReplayer(options).run(sampled, seed));
   };
   const std::string text = pool.run(1, replay).front();
-  return text.empty() ? StallReplay() : nlohmann::json::parse(text).get<StallReplay>();
+  return text.empty() ? StallReplay() : from_json_line<StallReplay>(text);
 }
 
 }  // namespace faultline::harness

@@ -7,9 +7,11 @@
 #include <string>
 #include <vector>
 
-namespace faultline::reports {
-
+namespace faultline {
 struct JsonFields;
+}  // namespace faultline
+
+namespace faultline::reports {
 
 struct FaultMatrix {
   /// A later state replaces an earlier one.

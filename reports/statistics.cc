@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "reports/service_json.h"
@@ -207,20 +206,9 @@ void list_fields(const JsonFields& field, Statistics& it) {
   field("outcomes", it.outcomes)("broken", it.broken)("tolerated", it.tolerated)("faults",
                                                                                  it.faults);
   field("examined", it.examined)("distributions", it.distributions);
-}
-
-void to_json(nlohmann::json& json, const Statistics& statistics) {
-  nlohmann::ordered_json fields;
-  Statistics copy = statistics;
-  JsonFields{fields, false}.carry(copy);
-  json = fields;
-}
-
-void from_json(const nlohmann::json& json, Statistics& statistics) {
-  nlohmann::ordered_json fields = json;
-  JsonFields{fields, true}.carry(statistics);
+  if (!field.reading) return;
   // Drop distributions that are empty or have values out of range.
-  std::erase_if(statistics.distributions, [](const Distribution& one) {
+  std::erase_if(it.distributions, [](const Distribution& one) {
     return one.size() == 0 || one.runs.begin()->first < 0 ||
            one.runs.rbegin()->first > Duration::max().count() / 1000;
   });

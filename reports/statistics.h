@@ -69,8 +69,4 @@ inline constexpr std::string_view reader_label = "reader";
 std::vector<Row> service_rows(const checkers::Service& service);
 std::vector<Row> distribution_rows(const Statistics& statistics);
 
-void to_json(nlohmann::json& json, const Statistics& statistics);
-/// Throws the JSON library's exceptions, as that library expects.
-void from_json(const nlohmann::json& json, Statistics& statistics);
-
 }  // namespace faultline::reports

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
-#include <nlohmann/json.hpp>
 #include <ranges>
 #include "app/explain/code_leads.h"
 #include "app/plan/occurrences.h"
 #include "app/records/text.h"
+#include "base/json_fields.h"
 #include "base/text.h"
 
 namespace faultline::harness {
@@ -210,29 +210,42 @@ Observation observe(std::span<const TracedApp> applications) {
   return seen;
 }
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ObservedResponse, request, status, body)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerFault, kind, probe, server, armed_us, reached_us)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Observation, read_back, last_read_back, used_databases,
-                                   possible_faults, retry_outputs, errors, error_about_input,
-                                   id_counts, examples, inputs, outputs, other_outputs,
-                                   missing_topics, missing_steps, script_keys, origins, readers,
-                                   libraries, opened_files, missing_addresses, used_servers,
-                                   read_servers, default_responses, server_error, responses,
-                                   reactions, prints_ids, keeps_one_input, skips_partitions, states,
-                                   record_counts, stored_outputs, overwritten_outputs, has_checked,
-                                   is_out_of_time, crash, last_words)
-
-std::string encode(const Observation& seen) {
-  nlohmann::json json(seen);
-  json["failed_request"] = seen.failed_request.reveal();
-  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+static void list_fields(const JsonFields& field, ObservedResponse& it) {
+  field("request", it.request)("status", it.status)("body", it.body);
 }
 
+static void list_fields(const JsonFields& field, ServerFault& it) {
+  field("kind", it.kind)("probe", it.probe)("server", it.server)("armed_us", it.armed_us);
+  field("reached_us", it.reached_us);
+}
+
+static void list_fields(const JsonFields& field, Observation& it) {
+  field("read_back", it.read_back)("last_read_back", it.last_read_back);
+  field("used_databases", it.used_databases)("possible_faults", it.possible_faults);
+  field("retry_outputs", it.retry_outputs)("errors", it.errors);
+  field("error_about_input", it.error_about_input)("id_counts", it.id_counts);
+  field("examples", it.examples)("inputs", it.inputs)("outputs", it.outputs);
+  field("other_outputs", it.other_outputs)("missing_topics", it.missing_topics);
+  field("missing_steps", it.missing_steps)("script_keys", it.script_keys)("origins", it.origins);
+  field("readers", it.readers)("libraries", it.libraries)("opened_files", it.opened_files);
+  field("missing_addresses", it.missing_addresses)("used_servers", it.used_servers);
+  field("read_servers", it.read_servers)("default_responses", it.default_responses);
+  field("server_error", it.server_error)("responses", it.responses)("reactions", it.reactions);
+  field("prints_ids", it.prints_ids)("keeps_one_input", it.keeps_one_input);
+  field("skips_partitions", it.skips_partitions)("states", it.states);
+  field("record_counts", it.record_counts)("stored_outputs", it.stored_outputs);
+  field("overwritten_outputs", it.overwritten_outputs)("has_checked", it.has_checked);
+  field("is_out_of_time", it.is_out_of_time)("crash", it.crash)("last_words", it.last_words);
+
+  std::string failed_request(it.failed_request.reveal());
+  field("failed_request", failed_request);
+  if (field.reading) it.failed_request = Secret(std::move(failed_request));
+}
+
+std::string encode(const Observation& seen) { return to_json_line(seen); }
+
 Observation decode_observation(const std::string& text) {
-  const nlohmann::json json = nlohmann::json::parse(text);
-  Observation seen = json.get<Observation>();
-  seen.failed_request = Secret(json.at("failed_request").get<std::string>());
-  return seen;
+  return from_json_line<Observation>(text);
 }
 
 }  // namespace faultline::harness

@@ -15,21 +15,32 @@
 #include "app/queues/connection.h"
 #include "app/queues/queue_rules.h"
 #include "base/endian.h"
+#include "base/json_fields.h"
 #include "base/text.h"
 
 namespace faultline::harness {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(QueueMessage, body, headers, recorded)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(QueueRequest, action, name, style, database, field, messages)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(QueueReply, error, outcomes, tags, count, bodies)
+static void list_fields(const JsonFields& field, QueueMessage& it) {
+  field("body", it.body)("headers", it.headers)("recorded", it.recorded);
+}
+
+static void list_fields(const JsonFields& field, QueueRequest& it) {
+  field("action", it.action)("name", it.name)("style", it.style)("database", it.database);
+  field("field", it.field)("messages", it.messages);
+}
+
+static void list_fields(const JsonFields& field, QueueReply& it) {
+  field("error", it.error)("outcomes", it.outcomes)("tags", it.tags)("count", it.count);
+  field("bodies", it.bodies);
+}
 
 namespace {
 
 constexpr std::size_t length_bytes = 4;
 
-std::string frame_of(const nlohmann::json& message) {
+std::string frame_of(const nlohmann::ordered_json& message) {
   std::string frame(length_bytes, '\0');
-  nlohmann::json::to_cbor(message, frame);
+  nlohmann::ordered_json::to_cbor(message, frame);
   store_be(reinterpret_cast<std::uint8_t*>(frame.data()),
            static_cast<std::uint32_t>(frame.size() - length_bytes));
   return frame;
@@ -41,7 +52,8 @@ std::optional<Message> take_message(std::string& bytes) {
   const auto length = load_be<std::uint32_t>(reinterpret_cast<const std::uint8_t*>(bytes.data()));
   if (bytes.size() < length_bytes + length) return std::nullopt;
 
-  Message message = nlohmann::json::from_cbor(std::string_view(bytes).substr(length_bytes, length));
+  auto message = from_json_value<Message>(
+      nlohmann::ordered_json::from_cbor(std::string_view(bytes).substr(length_bytes, length)));
   bytes.erase(0, length_bytes + length);
   return message;
 }
@@ -100,7 +112,7 @@ Result<> serve_requests(const std::string& url) {
     received.append(buffer.data(), static_cast<std::size_t>(count));
 
     while (const std::optional<QueueRequest> request = take_message<QueueRequest>(received)) {
-      const std::string reply = frame_of(server.reply_to(*request));
+      const std::string reply = frame_of(to_json_value(server.reply_to(*request)));
       for (std::string_view rest = reply; !rest.empty();) {
         const ssize_t written = ::write(harness, rest.data(), rest.size());
         if (written <= 0) return {};
@@ -121,7 +133,7 @@ Result<> run_statement(const std::string& url, std::string_view statement) {
 
 }  // namespace
 
-std::string encode(const QueueRequest& request) { return frame_of(request); }
+std::string encode(const QueueRequest& request) { return frame_of(to_json_value(request)); }
 
 std::optional<QueueReply> take_queue_reply(std::string& bytes) {
   return take_message<QueueReply>(bytes);

@@ -21,7 +21,7 @@ struct PartitionOfTopic {
   std::int32_t index = 0;
 };
 
-static void map_members(JsonMapping& json, PartitionOfTopic& it) {
+static void list_fields(const JsonFields& json, PartitionOfTopic& it) {
   json("partition", it.partition)("topic", it.topic)("index", it.index);
 }
 
@@ -36,27 +36,27 @@ static std::vector<PartitionOfTopic> recreated_partitions(const LogHistory& hist
   return recreated;
 }
 
-static void map_members(JsonMapping& json, FaultClaim& it) {
+static void list_fields(const JsonFields& json, FaultClaim& it) {
   json("fault", it.fault)("targets_at_once", it.targets_at_once);
 }
 
-static void map_members(JsonMapping& json, RetentionPolicy& it) {
+static void list_fields(const JsonFields& json, RetentionPolicy& it) {
   json("partition", it.partition)("log_start", it.log_start)("deleted_below", it.deleted_below);
   json("retention", it.retention)("retention_bytes", it.retention_bytes)("compact", it.compact);
   json("min_compaction_lag", it.min_compaction_lag)("delete_retention", it.delete_retention);
   json("resets_to_start", it.resets_to_start)("after_final_read", it.after_final_read);
 }
 
-static void map_members(JsonMapping& json, LinearizabilityRules& it) {
+static void list_fields(const JsonFields& json, LinearizabilityRules& it) {
   json("fill_holes", it.fill_holes)("duplicates_allowed", it.duplicates_allowed);
   json("atomic_batches", it.atomic_batches);
 }
 
-static void map_members(JsonMapping& json, RealTimeRules& it) {
+static void list_fields(const JsonFields& json, RealTimeRules& it) {
   json("appends_only", it.appends_only);
 }
 
-static void map_members(JsonMapping& json, LogPromises& it) {
+static void list_fields(const JsonFields& json, LogPromises& it) {
   json("idempotent_processes", it.idempotent_processes)("retention", it.retention);
   json("claims", it.claims)("require_final_reads", it.require_final_reads);
   json("final_polls_are_whole", it.final_polls_are_whole)("key_order", it.key_order);
@@ -71,7 +71,7 @@ static void map_members(JsonMapping& json, LogPromises& it) {
   json("read_uncommitted_processes", it.read_uncommitted_processes);
 }
 
-static void map_members(JsonMapping& json, MeasureBound& it) {
+static void list_fields(const JsonFields& json, MeasureBound& it) {
   std::vector<std::string_view> measures;
   for (const auto& [measure, name] : names_of(Measure())) measures.push_back(name);
   json("label", it.label).choice("measure", it.measure, measures, 1);
@@ -81,21 +81,21 @@ static void map_members(JsonMapping& json, MeasureBound& it) {
   json("partitions", it.partitions)("observers", it.observers);
 }
 
-static void map_members(JsonMapping& json, PropertyCommand& it) {
+static void list_fields(const JsonFields& json, PropertyCommand& it) {
   json("name", it.name)("command", it.words)("directory", it.directory)("timeout", it.timeout);
 }
 
-static void map_members(JsonMapping& json, Guarantees& it) {
+static void list_fields(const JsonFields& json, Guarantees& it) {
   json("tolerated", it.tolerated)("log", it.log)("bounds", it.bounds)("properties", it.commands);
   json("waived", it.waived)("incomplete", it.incomplete);
 }
 
-static void map_members(JsonMapping& json, ObjectHistory& it) {
+static void list_fields(const JsonFields& json, ObjectHistory& it) {
   json("model", it.model)("initial", it.initial);
 }
 
 void write_history_file(const RunHistory& history, const formats::TextSink& sink) {
-  JsonMapping json(history.log);
+  HistoryJson json(history.log);
   std::string objects;
   std::vector<EventLine> lines;
   for (std::size_t index = 0; index < history.objects.size(); ++index) {
@@ -248,7 +248,7 @@ class HistoryFileReader::Parts {
   }
 
   HistoryFile file_;
-  JsonMapping json_{file_.log};
+  HistoryJson json_{file_.log};
   std::unique_ptr<formats::LogConverter> log_ = formats::make_log_converter();
   std::optional<coordination::SessionReader> sessions_;
   ShareHistory shares_;

@@ -8,7 +8,7 @@
 
 namespace faultline::coordination {
 
-using checkers::JsonMapping;
+using checkers::HistoryJson;
 
 namespace {
 
@@ -18,7 +18,7 @@ constexpr std::string_view guarded_function = "guarded-write";
 constexpr std::string_view expired_function = "expired";
 constexpr std::string_view event_function = "event";
 
-void map_event_type(JsonMapping& json, std::string_view name, EventType& type) {
+void map_event_type(const JsonFields& json, const char* name, EventType& type) {
   json.choice(name, type, {"created", "deleted", "data-changed", "children-changed"}, 1);
 }
 
@@ -29,19 +29,19 @@ struct RequestValue {
   bool closes = false;
 };
 
-void map_members(JsonMapping& json, RequestValue& it) {
+void list_fields(const JsonFields& json, RequestValue& it) {
   json("path", it.path)("changes", it.changes)("closes", it.closes);
 }
 
 }  // namespace
 
-static void map_members(JsonMapping& json, Change& it) {
+static void list_fields(const JsonFields& json, Change& it) {
   map_event_type(json, "type", it.type);
   json("path", it.path)("data", it.data)("owner", it.owner)("public", it.is_public);
   json("prefix", it.is_prefix)("expires", it.expires);
 }
 
-static void map_members(JsonMapping& json, Step& it) {
+static void list_fields(const JsonFields& json, Step& it) {
   json.choice("kind", it.kind,
               {"connected", "event", "read", "listed", "numbered", "restored", "closed", ""});
   if (it.kind == Step::Kind::event) map_event_type(json, "event", it.event);
@@ -50,26 +50,26 @@ static void map_members(JsonMapping& json, Step& it) {
   json.choice("watch", it.watch, {"", "data", "exists", "children", "persistent", "recursive"});
 }
 
-static void map_members(JsonMapping& json, Transaction& it) {
+static void list_fields(const JsonFields& json, Transaction& it) {
   json("zxid", it.zxid, 0, zxid_max)("changes", it.changes)("ends_session", it.ended);
   json("expiry", it.is_expiry);
 }
 
-static void map_members(JsonMapping& json, GuardedWrite& it) {
+static void list_fields(const JsonFields& json, GuardedWrite& it) {
   json("client", it.client)("lock", it.lock)("acquired", it.acquired)("zxid", it.zxid);
 }
 
-static void map_members(JsonMapping& json, SessionHistory& it) {
+static void list_fields(const JsonFields& json, SessionHistory& it) {
   json("client", it.client)("id", it.id)("timeout", it.timeout);
 }
 
-void map_members(JsonMapping& json, History& history) {
+void list_fields(const JsonFields& json, History& history) {
   json("sessions", history.sessions)("true_clocks", history.has_true_clocks);
   json("has_transactions", history.has_transactions)("has_requests", history.has_requests);
   json("clock_lag", history.clock_lag);
 }
 
-std::vector<checkers::EventLine> session_lines(const History& history, JsonMapping& json) {
+std::vector<checkers::EventLine> session_lines(const History& history, HistoryJson& json) {
   std::vector<checkers::EventLine> lines;
   const auto add = [&](Time at, const std::string& who, std::string_view type, std::string_view f,
                        const std::string& value) {

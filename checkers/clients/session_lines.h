@@ -5,22 +5,22 @@
 #include <map>
 #include <vector>
 
-#include "checkers/clients/json_mapping.h"
+#include "checkers/clients/history_json.h"
 #include "checkers/clients/run_history.h"
 #include "checkers/formats/read/event_reader.h"
 
 namespace faultline::coordination {
 
 /// Maps what the header says about the sessions, which is all but their events.
-void map_members(checkers::JsonMapping& json, History& history);
+void list_fields(const JsonFields& json, History& history);
 
 /// The lines keep their meaning if they are sorted by time with a stable sort.
-std::vector<checkers::EventLine> session_lines(const History& history, checkers::JsonMapping& json);
+std::vector<checkers::EventLine> session_lines(const History& history, checkers::HistoryJson& json);
 
 class SessionReader {
  public:
   /// `history` has the sessions of the header. Both arguments must outlive the reader.
-  SessionReader(History& history, checkers::JsonMapping& json) : history_(history), json_(json) {}
+  SessionReader(History& history, checkers::HistoryJson& json) : history_(history), json_(json) {}
 
   /// Requires: the event has a time. Errors: malformed, with the position.
   Result<> add(const formats::Event& event, const formats::EventReader& reader);
@@ -31,7 +31,7 @@ class SessionReader {
   std::string add_to_session(const formats::Event& event, std::size_t index, Step step);
 
   History& history_;
-  checkers::JsonMapping& json_;
+  checkers::HistoryJson& json_;
   std::map<std::pair<std::size_t, std::int64_t>, Step> open_;  // By session and request.
 };
 

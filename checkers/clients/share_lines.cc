@@ -6,74 +6,74 @@
 
 namespace faultline::checkers {
 
-static void map_outcome(JsonMapping& json, std::string_view name, Outcome& outcome) {
+static void map_outcome(const JsonFields& json, const char* name, Outcome& outcome) {
   json.choice(name, outcome, {"ok", "fail", ""});
 }
 
-static void map_members(JsonMapping& json, ShareAck& it) {
+static void list_fields(const JsonFields& json, ShareAck& it) {
   json("offset", it.offset)
       .choice("type", it.type, {"gap", "accept", "release", "reject", "renew"});
 }
 
-static void map_members(JsonMapping& json, ShareDelivery& it) {
+static void list_fields(const JsonFields& json, ShareDelivery& it) {
   json("offset", it.offset)("count", it.count)("value", it.value);
 }
 
-static void map_members(JsonMapping& json, SharePart& it) {
+static void list_fields(const JsonFields& json, SharePart& it) {
   json("partition", it.partition)("acks", it.acks);
   map_outcome(json, "ack_outcome", it.ack_outcome);
   json("ack_error", it.ack_error)("fetch_error", it.fetch_error)("delivered", it.delivered);
 }
 
-static void map_members(JsonMapping& json, ShareRequest& it) {
+static void list_fields(const JsonFields& json, ShareRequest& it) {
   json("sent", it.sent)("ended", it.ended)("process", it.process)("member", it.member);
   json("broker", it.broker)("session_epoch", it.session_epoch)("fetches", it.fetches);
   map_outcome(json("record_limit", it.record_limit), "outcome", it.outcome);
   json("error", it.error)("parts", it.parts);
 }
 
-static void map_members(JsonMapping& json, ShareMemberEvent& it) {
+static void list_fields(const JsonFields& json, ShareMemberEvent& it) {
   json("at", it.at)("process", it.process)
       .choice("kind", it.kind, {"crashed", "paused", "resumed"});
 }
 
-static void map_members(JsonMapping& json, ShareProgress& it) {
+static void list_fields(const JsonFields& json, ShareProgress& it) {
   json("sent", it.sent)("ended", it.ended)("partition", it.partition);
   json("start_offset", it.start_offset)("lag", it.lag);
 }
 
-static void map_members(JsonMapping& json, ShareReset& it) {
+static void list_fields(const JsonFields& json, ShareReset& it) {
   json("sent", it.sent)("ended", it.ended)("partition", it.partition)("offset", it.offset);
   map_outcome(json, "outcome", it.outcome);
 }
 
-static void map_members(JsonMapping& json, ShareDeadLetter& it) {
+static void list_fields(const JsonFields& json, ShareDeadLetter& it) {
   json("read_at", it.read_at)("partition", it.partition)("offset", it.offset);
   json("count", it.count)("value", it.value);
 }
 
-static void map_members(JsonMapping& json, LeaderView& it) {
+static void list_fields(const JsonFields& json, LeaderView& it) {
   json("from", it.ended)("until", it.sent)("partition", it.partition)("broker", it.broker);
   json("leader", it.leader)("epoch", it.epoch);
 }
 
-static void map_members(JsonMapping& json, ShareSubscription& it) {
+static void list_fields(const JsonFields& json, ShareSubscription& it) {
   json("partition", it.partition)("from", it.from)("may_lose_records", it.may_lose_records);
 }
 
-static void map_members(JsonMapping& json, ShareGroupHistory& it) {
+static void list_fields(const JsonFields& json, ShareGroupHistory& it) {
   json("name", it.name)("partitions", it.partitions)("lock_duration", it.lock_duration);
   json("delivery_limit", it.delivery_limit)("read_committed", it.read_committed);
   json("promises_dead_letters", it.promises_dead_letters)("request_linger", it.request_linger);
   json("drained_at", it.drained_at)("has_all_dead_letters", it.has_all_dead_letters);
 }
 
-void map_members(JsonMapping& json, ShareHistory& history) {
+void list_fields(const JsonFields& json, ShareHistory& history) {
   json("groups", history.groups)("view_lag", history.view_lag);
   json("timer_percent", history.timer_percent);
 }
 
-std::vector<EventLine> share_lines(const ShareHistory& history, JsonMapping& json) {
+std::vector<EventLine> share_lines(const ShareHistory& history, HistoryJson& json) {
   std::vector<EventLine> lines;
   std::string of_group;
   const auto add = [&](std::string_view f, Time at, const std::string& value) {
@@ -93,7 +93,7 @@ std::vector<EventLine> share_lines(const ShareHistory& history, JsonMapping& jso
   return lines;
 }
 
-static std::string read_share_request(const formats::Value& value, JsonMapping& json,
+static std::string read_share_request(const formats::Value& value, HistoryJson& json,
                                       std::vector<ShareRequest>& requests) {
   const Time last = requests.empty() ? Time::min() : requests.back().sent;
   ShareRequest& request = requests.emplace_back();
@@ -109,7 +109,7 @@ static std::string read_share_request(const formats::Value& value, JsonMapping& 
   return {};
 }
 
-static std::string read_share_line(const formats::Event& event, JsonMapping& json,
+static std::string read_share_line(const formats::Event& event, HistoryJson& json,
                                    ShareHistory& history) {
   if (event.f == "leader") return json.read(event.value, history.views.emplace_back());
   const formats::Value index = event.fields.find("group");
@@ -126,7 +126,7 @@ static std::string read_share_line(const formats::Event& event, JsonMapping& jso
 }
 
 Result<> add_share_line(const formats::Event& event, const formats::EventReader& reader,
-                        JsonMapping& json, ShareHistory& history) {
+                        HistoryJson& json, ShareHistory& history) {
   const std::string problem = read_share_line(event, json, history);
   return problem.empty() ? Result<>() : reader.error(event.value, problem);
 }

@@ -3,21 +3,21 @@
 
 #include <vector>
 
-#include "checkers/clients/json_mapping.h"
+#include "checkers/clients/history_json.h"
 #include "checkers/clients/run_history.h"
 #include "checkers/formats/read/event_reader.h"
 
 namespace faultline::checkers {
 
 /// Maps what the header says about the groups, which is all but their events.
-void map_members(JsonMapping& json, ShareHistory& history);
+void list_fields(const JsonFields& json, ShareHistory& history);
 
 /// The lines keep their meaning if they are sorted by time with a stable sort.
-std::vector<EventLine> share_lines(const ShareHistory& history, JsonMapping& json);
+std::vector<EventLine> share_lines(const ShareHistory& history, HistoryJson& json);
 
 /// Adds a line to `history`, which has the groups of the header.
 /// Errors: malformed, with the position.
 Result<> add_share_line(const formats::Event& event, const formats::EventReader& reader,
-                        JsonMapping& json, ShareHistory& history);
+                        HistoryJson& json, ShareHistory& history);
 
 }  // namespace faultline::checkers

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <chrono>
 #include <csignal>
-#include <nlohmann/json.hpp>
 #include <sstream>
 #include <utility>
 
@@ -16,15 +15,22 @@
 #include "harness/hunt/tally.h"
 #include "harness/run/run.h"
 #include "harness/shrink/reason.h"
-#include "reports/impact_json.h"
+#include "reports/json_fields.h"
 
 namespace faultline::harness {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RunCost, set_up_seconds, other_seconds, servers, restarts,
-                                   episodes)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HuntOutcome, cost, probes, events, simulated_ns, vacuous,
-                                   has_failed_check, has_excused_exit, refusal, impact, statistics,
-                                   symptoms, rule, sentence)
+static void list_fields(const JsonFields& field, RunCost& it) {
+  field("set_up_seconds", it.set_up_seconds)("other_seconds", it.other_seconds);
+  field("servers", it.servers)("restarts", it.restarts)("episodes", it.episodes);
+}
+
+static void list_fields(const JsonFields& field, HuntOutcome& it) {
+  field("cost", it.cost)("probes", it.probes)("events", it.events)("simulated_ns", it.simulated_ns);
+  field("vacuous", it.vacuous)("has_failed_check", it.has_failed_check);
+  field("has_excused_exit", it.has_excused_exit)("refusal", it.refusal)("impact", it.impact);
+  field("statistics", it.statistics)("symptoms", it.symptoms)("rule", it.rule);
+  field("sentence", it.sentence);
+}
 
 namespace {
 
@@ -32,11 +38,10 @@ namespace {
 // of a hunt's time, so they follow the JSON as plain text.
 std::string encode_outcome(HuntOutcome outcome) {
   const std::vector<checkers::Examined> examined = std::exchange(outcome.statistics.examined, {});
+  const auto states = std::exchange(outcome.states, {});
   std::ostringstream text;
-  text << nlohmann::json(outcome).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)
-       << '\n'
-       << outcome.states.size();
-  for (const auto& [state, at] : outcome.states) text << ' ' << state << ' ' << at;
+  text << to_json_line(std::move(outcome)) << '\n' << states.size();
+  for (const auto& [state, at] : states) text << ' ' << state << ' ' << at;
   for (const checkers::Examined& set : examined) {
     text << ' ' << set.count << ' ' << set.rules.size() << ' ' << set.noun << '\0';
     for (const std::string& rule : set.rules) text << rule << '\0';
@@ -49,7 +54,7 @@ HuntOutcome decode_outcome(const std::string& encoded) {
   std::string json;
   std::size_t count = 0;
   std::getline(text, json) >> count;
-  auto outcome = nlohmann::json::parse(json).get<HuntOutcome>();
+  auto outcome = from_json_line<HuntOutcome>(json);
   for (State state = 0; count-- > 0 && text >> state;) text >> outcome.states[state];
   for (checkers::Examined set; text >> set.count >> count;) {
     std::getline(text.ignore(), set.noun, '\0');

@@ -7,15 +7,27 @@
 
 #include "harness/faults/words.h"
 #include "harness/run/run.h"
-#include "reports/impact_json.h"
+#include "reports/json_fields.h"
 
 namespace faultline::harness {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cause, symptoms, rule, sentence, profile, strategy, first_run,
-                                   first_seconds, failures, folder, impact, all_symptoms)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Tally, events, profiles, runs, forked, vacuous, affected, impact,
-                                   seconds, simulated_seconds, states, probes, causes, statistics,
-                                   conditions, own_rules, earlier_hunts, excused)
+static void list_fields(const JsonFields& field, Cause& it) {
+  field.required()("symptoms", it.symptoms)("rule", it.rule)("sentence", it.sentence);
+  field.required()("profile", it.profile)("strategy", it.strategy)("first_run", it.first_run);
+  field.required()("first_seconds", it.first_seconds)("failures", it.failures)("folder", it.folder);
+  field.required()("impact", it.impact)("all_symptoms", it.all_symptoms);
+}
+
+static void list_fields(const JsonFields& field, Tally& it) {
+  field.required()("profiles", it.profiles)("runs", it.runs)("forked", it.forked);
+  field.required()("vacuous", it.vacuous)("affected", it.affected)("impact", it.impact);
+  field.required()("seconds", it.seconds)("simulated_seconds", it.simulated_seconds);
+  field.required()("states", it.states)("probes", it.probes)("causes", it.causes);
+  field.required()("statistics", it.statistics)("conditions", it.conditions);
+  field.required()("own_rules", it.own_rules);
+  // Older programs did not count these.
+  field("events", it.events)("earlier_hunts", it.earlier_hunts)("excused", it.excused);
+}
 
 namespace {
 
@@ -100,17 +112,14 @@ std::string Tally::headline() const {
 }
 
 std::string tally_json(const Tally& tally) {
-  nlohmann::json json = tally;
+  nlohmann::json json = to_json_value(tally);  // This type sorts the keys.
   json["never_reached"] = tally.never_reached();
   return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
 }
 
 Result<Tally> tally_from_json(std::string_view text) {
   try {
-    nlohmann::json json = nlohmann::json::parse(text);
-    // Older programs did not count these.
-    for (const char* count : {"events", "earlier_hunts", "excused"}) json.emplace(count, 0);
-    Tally tally = json.get<Tally>();
+    auto tally = from_json_line<Tally>(text);
     for (const Cause& cause : tally.causes) {
       if (cause.symptoms.empty()) return Error(Errc::malformed, "a cause has no symptoms");
       if ((cause.folder + cause.rule).find_first_of("/.") != std::string::npos)

@@ -9,12 +9,20 @@
 
 #include "checkers/rules.h"
 #include "reports/html/markup.h"
+#include "reports/json_fields.h"
 
 namespace faultline::reports {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FailureGroup, folder, symptoms, failures)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Overview, name, verdict, headline, failed, warns, conditions,
-                                   facts, command, own_rules, causes, statistics)
+static void list_fields(const JsonFields& field, FailureGroup& it) {
+  field.required()("folder", it.folder)("symptoms", it.symptoms)("failures", it.failures);
+}
+
+static void list_fields(const JsonFields& field, Overview& it) {
+  field.required()("name", it.name)("verdict", it.verdict)("headline", it.headline);
+  field.required()("failed", it.failed)("warns", it.warns)("conditions", it.conditions);
+  field.required()("facts", it.facts)("command", it.command)("own_rules", it.own_rules);
+  field.required()("causes", it.causes)("statistics", it.statistics);
+}
 
 namespace {
 
@@ -189,13 +197,13 @@ std::string facts_card(std::string_view title, const Facts& facts) {
 }  // namespace
 
 std::string overview_json(const Overview& overview) {
-  return nlohmann::json(overview).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) +
-         "\n";
+  const nlohmann::json json = to_json_value(overview);  // This type sorts the keys.
+  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
 }
 
 Result<Overview> read_overview(std::string_view json) {
   try {
-    return nlohmann::json::parse(json).get<Overview>();
+    return from_json_line<Overview>(json);
   } catch (const nlohmann::json::exception& error) {
     return Error(Errc::malformed, error.what());
   }

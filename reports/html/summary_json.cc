@@ -19,9 +19,24 @@ constexpr std::array<std::string_view, 4> names_of(PartExperiment::Need) {
   return {"necessary", "either", "needless", "unknown"};
 }
 
-void list_fields(const JsonFields& field, Facts::value_type& it) {
-  field("name", it.first)("value", it.second);
+struct NamedFact {
+  std::string name;
+  std::string value;
+};
+
+void list_fields(const JsonFields& field, NamedFact& it) {
+  field("name", it.name)("value", it.value);
 }
+
+// A summary has each fact as an object, and not as a pair.
+static void list_facts(const JsonFields& field, const char* key, Facts& facts) {
+  std::vector<NamedFact> named;
+  for (const auto& [name, value] : facts) named.push_back({name, value});
+  field(key, named);
+  facts.clear();
+  for (const auto& [name, value] : named) facts.emplace_back(name, value);
+}
+
 void list_fields(const JsonFields& field, Cause& it) {
   field("kind", it.kind)("at_ns", it.at)("node", it.node)("subject", it.subject)("text", it.text)(
       "id", it.id)("is_damage", it.is_damage);
@@ -79,7 +94,8 @@ void list_fields(const JsonFields& field, RecordLife& it) {
   field("subject", it.subject)("steps", it.steps);
 }
 void list_fields(const JsonFields& field, ReadFiles& it) {
-  field("directory", it.directory)("hashes", it.hashes);
+  field("directory", it.directory);
+  list_facts(field, "hashes", it.hashes);
 }
 void list_fields(const JsonFields& field, Summary& it) {
   field("name", it.name)("verdict", it.verdict)("anomaly", it.anomaly)("headline", it.headline)(
@@ -89,7 +105,9 @@ void list_fields(const JsonFields& field, Summary& it) {
       "seed", it.seed);
   field("hash", it.hash)("settings", it.settings)("mistakes", it.mistakes)("origin", it.origin)(
       "needs", it.needs);
-  field("explanation", it.explanation)("service", it.service)("covered", it.covered);
+  field("explanation", it.explanation);
+  list_facts(field, "service", it.service);
+  list_facts(field, "covered", it.covered);
   field("details", it.details)("scenario", it.scenario)("real", it.is_real);
   if (field.reading || it.life) field("life", it.life);
   if (field.reading || !it.read_files.hashes.empty()) field("read_files", it.read_files);

@@ -1,10 +1,9 @@
 #include "harness/systems/broker/assess/runs.h"
 
-#include <nlohmann/json.hpp>
-
 #include <algorithm>
 #include <set>
 
+#include "base/json_fields.h"
 #include "harness/campaign/worker_pool.h"
 #include "harness/run/run.h"
 #include "harness/scenario/scenario_file.h"
@@ -12,7 +11,10 @@
 
 namespace faultline::harness::assess {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, seed, values, latency_us, rules, failure_reason)
+static void list_fields(const JsonFields& field, Measured& it) {
+  field("seed", it.seed)("values", it.values)("latency_us", it.latency_us)("rules", it.rules);
+  field("failure_reason", it.failure_reason);
+}
 
 namespace {
 
@@ -91,11 +93,11 @@ Result<std::vector<Measured>> Runs::measure(std::span<const PlannedRun> planned)
 
   bool is_stopped = false;
   const auto work = [&](std::uint64_t i) {
-    return nlohmann::json(measured_in(run_scenario(missing[i].scenario, missing[i].seed))).dump();
+    return to_json_line(measured_in(run_scenario(missing[i].scenario, missing[i].seed)));
   };
   const PoolEvents events{.on_result =
                               [&](std::uint64_t i, const std::string& response) {
-                                known_[missing[i].key] = nlohmann::json::parse(response);
+                                known_[missing[i].key] = from_json_line<Measured>(response);
                               },
                           .on_crash =
                               [&](std::uint64_t i, const std::string&) {
