@@ -22,6 +22,7 @@ struct OutcomeRow {
 const OutcomeRow& outcome_row(Outcome outcome) {
   static constexpr std::array<OutcomeRow, std::to_underlying(Outcome::passed) + 1> rows{{
       {ExitCode::internal, "error", "error"},
+      {ExitCode::usage, "bad-input", "bad input"},
       {ExitCode::not_deterministic, "not-deterministic", "not deterministic"},
       {ExitCode::failed, "failed", "failed"},
       {ExitCode::liveness_violated, "liveness-violated", "liveness violated"},

@@ -24,7 +24,8 @@ namespace faultline::reports {
 
 /// The worst outcome comes first, so a zero is an error.
 enum class Outcome : std::uint8_t {
-  error,  // Faultline has failed, or a requested output was not written.
+  error,      // Faultline has failed, or a requested output was not written.
+  bad_input,  // One of several inputs cannot be read. The user has to fix it first.
   not_deterministic,
   failed,  // A guarantee is broken, an expected finding is missing, or a server has a problem.
   liveness_violated,

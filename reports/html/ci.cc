@@ -49,6 +49,7 @@ Status status_of_part(const Part& part) {
     case Outcome::liveness_violated:
     case Outcome::tested_nothing: return Status::failure;
     case Outcome::error:
+    case Outcome::bad_input:
     case Outcome::not_deterministic:
     case Outcome::no_verdict: break;
   }
