@@ -2,8 +2,15 @@
 // options.cc of its folder. cli/testing/options.h has the commands that other programs share.
 #pragma once
 
+#include <string>
+#include <vector>
+
 #include "cli/client/client_session.h"
 #include "cli/common/command_line.h"
+
+namespace faultline::harness {
+class System;
+}
 
 namespace faultline::cli {
 
@@ -23,7 +30,9 @@ void add_conformance_command(CLI::App& app, CommandLine& line);
 void add_history_commands(CLI::App& app, CommandLine& line);
 void add_node_commands(CLI::App& app, CommandLine& line);
 /// `project_file_schema` is null in a program without `app/`.
-void add_reference_commands(CLI::App& app, CommandLine& line, std::string (*project_file_schema)());
+void add_reference_commands(CLI::App& app, CommandLine& line,
+                            const std::vector<const harness::System*>& systems,
+                            std::string (*project_file_schema)());
 void add_verify_command(CLI::App& app, CommandLine& line);
 void add_zookeeper_commands(CLI::App& app, CommandLine& line);
 

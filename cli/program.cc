@@ -69,7 +69,7 @@ void add_all_commands(CLI::App& app, CommandLine& line, const std::optional<AppP
   add_verify_command(app, line);
   add_conformance_command(app, line);
   add_doctor_command(app, line);
-  add_reference_commands(app, line, part ? part->project_file_schema : nullptr);
+  add_reference_commands(app, line, systems, part ? part->project_file_schema : nullptr);
 
   sort_commands(app);
 }

@@ -25,7 +25,7 @@ struct TopicFacts {
 };
 
 struct AdviceRule {
-  std::string_view id;
+  Id id;
   bool (*applies)(const TopicFacts& topic);
   std::string_view what;
   std::string_view fix;

@@ -165,7 +165,7 @@ void check_leaders_view(const Observation& seen, Problems& problems) {
       return kind == Kind::lagging_voter && contains(known.nodes, reported.node_id);
     });
     if (is_known) continue;
-    problems.push_back({to_string(kind),
+    problems.push_back({Id::find(to_string(kind)).value_or(Id("quorum_problem")),
                         Severity::warning,
                         reported.what,
                         fix_for(seen, kind, reported.node_id),
@@ -264,7 +264,7 @@ void check_brokers(const Observation& seen, Problems& problems) {
 
   for (const auto& [id, replicas] : absent) {
     const bool is_fenced = seen.fenced.contains(id);
-    problems.push_back({is_fenced ? "fenced_broker" : "missing_broker",
+    problems.push_back({is_fenced ? Id("fenced_broker") : Id("missing_broker"),
                         Severity::warning,
                         fmt::format("broker {} is {}; it has {}", id,
                                     is_fenced ? "fenced" : "missing", counted(replicas, "replica")),
@@ -303,7 +303,7 @@ void check_directory(std::int32_t broker, const client::LogDirDescription& direc
   if (percent >= 0)
     what += fmt::format("{} has {} % free ({} MiB)", refuses_writes ? ", and" : "", percent,
                         directory.usable_bytes >> 20);
-  problems.push_back({is_full ? "full_directory" : "nearly_full_directory",
+  problems.push_back({is_full ? Id("full_directory") : Id("nearly_full_directory"),
                       is_full ? Severity::critical : Severity::warning,
                       what,
                       is_nearly_full ? "lower retention.ms or retention.bytes of large topics, "
@@ -425,7 +425,7 @@ struct Affected {
   }
 
   /// `fix` contains a placeholder for the brokers.
-  void report(std::string_view id, Severity severity, std::string_view state, std::string_view fix,
+  void report(Id id, Severity severity, std::string_view state, std::string_view fix,
               Problems& problems) const {
     if (partitions.empty()) return;
     const std::vector<std::int32_t> nodes(brokers.begin(), brokers.end());

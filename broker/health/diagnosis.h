@@ -2,7 +2,6 @@
 // cluster has reported.
 #pragma once
 
-#include <string_view>
 #include <vector>
 
 #include "broker/health/observation.h"
@@ -11,7 +10,7 @@
 namespace faultline::health {
 
 /// The id of the one problem that is about the past, and so does not forbid stopping a node.
-inline constexpr std::string_view recent_unclean_election = "recent_unclean_election";
+inline constexpr Id recent_unclean_election = "recent_unclean_election";
 
 /// Returns critical problems first, and causes before their effects. Each partition is listed only
 /// under its worst state.

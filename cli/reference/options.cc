@@ -8,6 +8,7 @@
 #include "cli/reference/completion.h"
 #include "cli/reference/manual.h"
 #include "cli/reference/settings.h"
+#include "cli/reference/tables.h"
 #include "sim/process/machine.h"
 
 namespace faultline::cli {
@@ -77,10 +78,11 @@ CommandDescription description_of(const CLI::App& app) {
 }  // namespace
 
 void add_reference_commands(CLI::App& app, CommandLine& line,
+                            const std::vector<const harness::System*>& systems,
                             std::string (*project_file_schema)()) {
   auto& argument = line.keep<std::string>();
   CLI::App* sub =
-      app.add_subcommand("reference", "Print the settings reference, or write the man pages");
+      app.add_subcommand("reference", "Print the reference's tables, or write the man pages");
   sub->require_subcommand(1);
   sub->footer("Exit status: 0 done, 1 a file could not be written, 2 bad usage.");
 
@@ -97,6 +99,16 @@ void add_reference_commands(CLI::App& app, CommandLine& line,
       ->callback([&] {
         line.command = [] {
           fmt::print("{}", sim::process::system_calls_as_markdown());
+          return ExitCode::ok;
+        };
+      });
+
+  sub->add_subcommand("tables",
+                      "Print the commands, scenario keys, faults, findings, known bugs and ids of "
+                      "`health`, as JSON")
+      ->callback([&, systems] {
+        line.command = [&, systems] {
+          fmt::print("{}\n", reference_tables(description_of(app), systems));
           return ExitCode::ok;
         };
       });

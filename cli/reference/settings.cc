@@ -217,9 +217,8 @@ std::string on_one_line(std::string text) {
 
 std::string settings_as_markdown() {
   std::string page = fmt::format(
-      "# Settings\n\nThis page is generated from the tables in `broker/config`. To change it, "
-      "change them and run:\n\n"
-      "```\n./dev faultline reference settings > docs/broker/settings.md\n```\n\n{}\n",
+      "# Settings\n\n`faultline reference settings` prints this page from the tables in "
+      "`broker/config`.\n\n{}\n",
       settings_introduction);
 
   for (const SettingsSection& section : settings_sections()) {

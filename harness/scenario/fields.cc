@@ -93,6 +93,15 @@ void Fields::list_values(const std::string& path, std::vector<KeyValues>& keys) 
   }
 }
 
+void Fields::describe_keys(const std::string& path, std::vector<KeyDescription>& keys) const {
+  for (const Field& field : fields_) {
+    const std::string own = path_below(path, field.key);
+    field.table != nullptr ? field.table->describe_keys(own, keys)
+                           : field.describe(field, own, keys);
+  }
+  if (describe_rest_ != nullptr) describe_rest_(path_below(path, "NAME"), keys);
+}
+
 bool Spec::operator==(const Spec& other) const {
   const auto written = [](Spec spec) {
     Fields fields;

@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/scenario/key_description.h"
 #include "harness/scenario/key_values.h"
 #include "harness/scenario/values.h"
 
@@ -35,6 +36,7 @@ class Fields {
            [](const Source& source, void* to) { read_value(source, *static_cast<T*>(to)); },
            [](const void* from) { return node_of(*static_cast<const T*>(from)); }, nullptr});
       fields_.back().list = &list_values_of<T>;
+      fields_.back().describe = &describe_keys_of<T>;
     }
   }
   /// Returns the fields of the table under `key`. A system may add its own keys to a table of the
@@ -49,6 +51,7 @@ class Fields {
     };
     write_rest_ = [](const void* from) { return node_of(*static_cast<const Named<T>*>(from)); };
     rest_ = &tables;
+    describe_rest_ = &describe_table<T>;
   }
   /// Accepts `other_key` in place of `key`, which must have been added already.
   void alias(std::string_view other_key, std::string_view key);
@@ -62,6 +65,9 @@ class Fields {
 
   /// Adds the keys of this table, which is at `path`, to `keys`.
   void list_values(const std::string& path, std::vector<KeyValues>& keys) const;
+  /// Like list_values(), but also for tables that the scenario lacks. The present values count as
+  /// the defaults.
+  void describe_keys(const std::string& path, std::vector<KeyDescription>& keys) const;
 
  private:
   struct Field {
@@ -74,6 +80,8 @@ class Fields {
     std::string_view other_key{};
     void (*list)(const Field& field, const std::string& path,
                  std::vector<KeyValues>& keys) = nullptr;
+    void (*describe)(const Field& field, const std::string& path,
+                     std::vector<KeyDescription>& keys) = nullptr;
   };
 
   template <class T>
@@ -91,6 +99,27 @@ class Fields {
     }
   }
 
+  template <class T>
+  static void describe_table(const std::string& path, std::vector<KeyDescription>& keys) {
+    T table{};
+    Fields fields;
+    describe(fields, table);
+    fields.describe_keys(path, keys);
+  }
+
+  template <class T>
+  static void describe_keys_of(const Field& field, const std::string& path,
+                               std::vector<KeyDescription>& keys) {
+    if constexpr (requires { requires Described<typename T::mapped_type>; }) {
+      describe_table<typename T::mapped_type>(path + ".NAME", keys);
+    } else if constexpr (requires { requires Described<typename T::value_type>; }) {
+      constexpr bool is_list = requires(T list) { list.emplace_back(); };
+      describe_table<typename T::value_type>(is_list ? path + "[]" : path, keys);
+    } else {
+      keys.push_back({path, key_type_of<T>(), field.limits, field.write(field.value)});
+    }
+  }
+
   const Field* find(std::string_view key) const;
   void refuse(const Source& source, const Node::Entry& entry) const;
 
@@ -98,6 +127,7 @@ class Fields {
   void* rest_ = nullptr;
   void (*read_rest_)(const Source& source, const std::string& key, void* to) = nullptr;
   Node (*write_rest_)(const void* from) = nullptr;
+  void (*describe_rest_)(const std::string& path, std::vector<KeyDescription>& keys) = nullptr;
 };
 
 template <Described T>

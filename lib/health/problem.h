@@ -4,10 +4,10 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/topic_partition.h"
+#include "health/ids.h"
 #include "quorum/raft/other_histories.h"
 
 namespace faultline::health {
@@ -18,7 +18,7 @@ enum class Severity : std::uint8_t {
 };
 
 struct Problem {
-  std::string_view id;  // A stable identifier for scripts, such as "offline_partitions".
+  Id id;
   Severity severity = Severity::warning;
   std::string what;
   std::string fix;
@@ -27,7 +27,7 @@ struct Problem {
 };
 
 struct Advice {
-  std::string_view id;  // A stable identifier for scripts, such as "one_replica".
+  Id id;
   std::string what;
   std::string fix;
   std::vector<std::string> topics;  // All affected topics, including internal topics.

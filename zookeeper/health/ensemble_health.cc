@@ -40,7 +40,7 @@ std::optional<std::string> line_of(const std::string& summary, const std::string
 }
 
 struct ReportedProblem {
-  std::string_view id;
+  Id id;
   Severity severity;
   std::string_view fix;
 };
@@ -72,8 +72,13 @@ constexpr auto reported_problems = std::to_array<ReportedProblem>({
      "repair these files before you stop that server; it needs no restart"},
 });
 
+struct ReportedRisk {
+  Id id;
+  std::string_view fix;
+};
+
 // The risks that a Faultline server reports in lines such as "Risk: ID SENTENCE", and their fixes.
-constexpr auto reported_risks = std::to_array<std::pair<std::string_view, std::string_view>>({
+constexpr auto reported_risks = std::to_array<ReportedRisk>({
     {"different_store", "correct these files; if they are right, restart that server"},
     {"members_differ",
      "finish the rolling change, or correct that file and restart the server; the voters change "
@@ -111,7 +116,8 @@ void add_reported_risks(const std::string& summary, std::vector<Advice>& advice)
 
 void add_reported_problems(const std::string& summary, std::vector<Problem>& problems) {
   for (const auto& [id, what] : reports_in(summary, "Problem: ")) {
-    const auto known = std::ranges::find(reported_problems, id, &ReportedProblem::id);
+    const auto known = std::ranges::find_if(
+        reported_problems, [&](const ReportedProblem& each) { return each.id == id; });
     const ReportedProblem kind =
         known != reported_problems.end()
             ? *known
@@ -121,7 +127,7 @@ void add_reported_problems(const std::string& summary, std::vector<Problem>& pro
   }
 }
 
-Problem server_problem(std::string_view id, std::string what, std::string fix) {
+Problem server_problem(Id id, std::string what, std::string fix) {
   return {id, Severity::warning, std::move(what), std::move(fix), {}, {}};
 }
 

@@ -30,7 +30,7 @@ std::string system_calls_as_markdown() {
   std::string page =
       "# The system calls of a supervised program\n\n"
       "`faultline reference system-calls` prints this page from the table of [the "
-      "supervisor](supervisor.md).\n"
+      "supervisor](../../internals/supervisor.md).\n"
       "A *native* call goes straight to the kernel, and a *handled* one stops its thread for the "
       "supervisor. A call with † is\n"
       "handled only with some arguments, or only beside a data directory. Any call that is not "
