@@ -22,7 +22,7 @@ constexpr std::string_view action_names =
 constexpr std::string_view trait_names =
     "last final unseen unawaited partial held first_copy second_copy of_input request offset "
     "queued locked forgotten by_position by_script from_end reassigned new_group at_limit "
-    "exclusive holding reclaims untouched requeued closing at_rebalance overtaken on_timer "
+    "exclusive holding reclaims renamed untouched requeued closing at_rebalance overtaken on_timer "
     "sometimes_early cumulative blind call printed publish one_way buffered unreplicated transient "
     "item "
     "deduplicated anonymous new_session transactional with_input unfenced other_value of_record "

@@ -84,7 +84,9 @@ struct QueueEvent {
   std::int64_t limit = 0;  // The prefetch of RabbitMQ, or MaxDeliver of JetStream.
   std::string subject{};   // The first subject of a stream of JetStream, or a consumer's filter.
   Deletion deletion{};
-  std::string owner{};  // The group and the consumer of Redis that hold a message.
+  /// Who holds a message in Redis, or will hold those of a subscription: a group and its consumer,
+  /// or a processing list.
+  std::string owner{};
 };
 
 }  // namespace faultline::harness

@@ -42,6 +42,7 @@ enum class Trait : std::uint8_t {
   exclusive,  // The queue ends with its connection.
   holding,    // The message is still not acknowledged.
   reclaims,   // The program is seen to take over old messages.
+  renamed,    // Its holder has ended, and the later processes read under other names.
   untouched,  // Since its delivery, the program has done nothing for any input.
   requeued,   // The program itself has sent it back.
   // Of a commit.

@@ -106,6 +106,7 @@ void QueueLog::note_setting(const QueueMove& move) {
   if (event.style != QueueStyle::script) known->second = event;
   if (event.timeout > Duration{}) blocking_reads.insert_or_assign(move.connection, move);
   queues_read[move.start].insert(event.name);
+  if (!event.owner.empty()) reader_names[{move.start, event.name}].insert(event.owner);
   subscribers_.insert(last_subscriber_ = move.connection);
   cancellation.reset();
 }
@@ -280,6 +281,21 @@ InputProgress QueueLog::progress(const ProcessTrace& trace) const {
   }
   sum.longest_backlog = sum.queued - sum.acknowledged;
   return sum;
+}
+
+bool QueueLog::has_renamed_holder(const QueueMove& hold, const ProcessTrace& trace) const {
+  const std::optional<Time> ended = trace.starts[hold.start].ended;
+  if (!ended || hold.event.owner.empty()) return false;
+
+  bool has_successor = false;
+  for (const auto& [reader, names] : reader_names) {
+    const auto& [start, queue] = reader;
+    if (queue != hold.event.name || trace.starts[start].ended.value_or(no_deadline) <= *ended)
+      continue;
+    if (names.contains(hold.event.owner)) return false;
+    has_successor = has_successor || start > hold.start;
+  }
+  return has_successor;
 }
 
 // The wire does not show to which queues an exchange routes, or which subjects a stream has.

@@ -76,6 +76,9 @@ class QueueLog final : public ServerLog {
   InputProgress progress(const ProcessTrace& trace) const;
   /// Returns the program's subscription that gets the messages for `name`, or nullptr.
   const QueueEvent* subscription_for(const std::string& name) const;
+  /// Returns whether the process that got `hold` has ended, and processes that began after it read
+  /// the queue, but no process that has outlived it does so under the name that has the message.
+  bool has_renamed_holder(const QueueMove& hold, const ProcessTrace& trace) const;
   bool was_restarted_after(Time at) const { return last_restart && *last_restart > at; }
 
   // queue_steps.cc has these.
@@ -102,7 +105,9 @@ class QueueLog final : public ServerLog {
   /// The end of the program's last subscription, unless it has subscribed again.
   std::optional<QueueMove> cancellation;
   std::map<std::size_t, std::set<std::string>> queues_read;  // By each process.
-  std::map<std::size_t, QueueMove> blocking_reads;           // The last one of each connection.
+  /// The values of QueueEvent::owner under which each process has read each queue.
+  std::map<std::pair<std::size_t, std::string>, std::set<std::string>> reader_names;
+  std::map<std::size_t, QueueMove> blocking_reads;  // The last one of each connection.
   std::map<std::size_t, Time> connection_ends;
   std::optional<Time> last_restart;
   std::optional<Time> first_delivery;

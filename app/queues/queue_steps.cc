@@ -331,6 +331,7 @@ void QueueLog::add_stall_steps(const AppTrace& trace, Time since, Steps& steps) 
   add(hold)
       .traits.add(Trait::holding)
       .add(Trait::reclaims, reclaims)
+      .add(Trait::renamed, has_renamed_holder(hold, trace))
       .add(Trait::untouched, !has_worked || is_in_handler);
 }
 

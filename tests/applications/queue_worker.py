@@ -3,6 +3,7 @@
 list      it uses BLMOVE and LREM in place of a stream
 early     it acknowledges before it prints
 forgets   it does not look for unacknowledged messages at its start
+renames   it has another consumer name at each start
 retries   it sends each message back once, and a heartbeat to another list every second
 kafka     it copies to the topic `out`
 nats      it copies the subject `orders` instead, with a core subscription
@@ -25,8 +26,9 @@ def from_stream():
     if not store.exists("orders"):
         store.xgroup_create("orders", "copiers", "0", mkstream=True)
     position = ">" if "forgets" in sys.argv else "0"
+    name = f"one-{time.time_ns()}" if "renames" in sys.argv else "one"
     while True:
-        streams = store.xreadgroup("copiers", "one", {"orders": position}, count=4, block=10_000)
+        streams = store.xreadgroup("copiers", name, {"orders": position}, count=4, block=10_000)
         entries = streams[0][1] if streams else []
         position = position if entries else ">"
         for entry, fields in entries:

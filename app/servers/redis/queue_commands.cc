@@ -75,7 +75,8 @@ void read_list_request(WireRequest& request) {
                      .verb = name,
                      .style = is_head ? QueueStyle::list_head : QueueStyle::list_tail,
                      .needs_no_ack = is_pop(command),
-                     .timeout = request.blocks ? blocking_time(timeout, 1s) : Duration{}});
+                     .timeout = request.blocks ? blocking_time(timeout, 1s) : Duration{},
+                     .owner = is_move(command) ? command[2] : ""});
 }
 
 void read_stream_request(WireRequest& request) {
@@ -90,13 +91,15 @@ void read_stream_request(WireRequest& request) {
                     (command.back() == ">" ? " >" : "");
 
   const bool needs_no_ack = after_option(command, "NOACK").has_value();
+  const bool has_consumer = command.front() == "XREADGROUP" && command.size() > 3;
   add_subscriptions(request, streams.first(streams.size() / 2),
                     {.kind = Kind::subscribed,
                      .verb = command.front() + (needs_no_ack ? " NOACK" : ""),
                      .style = QueueStyle::stream,
                      .needs_no_ack = needs_no_ack,
                      .begins_at_end = command.back() == "$",
-                     .timeout = request.blocks ? blocking_time(block->front(), 1ms) : Duration{}});
+                     .timeout = request.blocks ? blocking_time(block->front(), 1ms) : Duration{},
+                     .owner = has_consumer ? command[2] + " " + command[3] : ""});
 }
 
 /// Returns what the command deletes if it succeeds.
@@ -258,7 +261,9 @@ std::vector<QueueEvent> RedisQueues::read_reply(const Command& command,
 
   if (is_move(command)) {
     const std::string body(reply.front().text);
-    return {{Kind::delivered, command[1], name, command[2] + " " + body, body, command[2]}};
+    QueueEvent event{Kind::delivered, command[1], name, command[2] + " " + body, body, command[2]};
+    event.owner = command[2];
+    return {event};
   }
 
   std::vector<QueueEvent> events;

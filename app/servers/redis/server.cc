@@ -75,6 +75,14 @@ std::vector<Fix> redis_fixes() {
       {no_reconnect, input, "redis-no-reconnect",
        "After a connection error, or an error of a failover such as READONLY or UNBLOCKED, connect "
        "again and go on reading, or end the program so that it is started again."},
+      {never_acknowledged,
+       input,
+       "redis-pending-not-claimed",
+       "The message stays with a consumer name, or in a processing list, that the program no "
+       "longer uses: its next process took another name. Claim the old entries of all consumers "
+       "with XAUTOCLAIM on a timer, and move all old processing lists back. Or give each instance "
+       "a name that it keeps across restarts, and take up what that name holds at each start.",
+       {Trait::renamed}},
       {never_acknowledged, input, "redis-pending-not-claimed",
        "Redis does not redeliver by itself. Claim old pending entries with XAUTOCLAIM on a timer, "
        "or read your own with the id 0 after each error and each start. Move the messages of a "

@@ -62,11 +62,12 @@ class QueueConversation {
 
   AppTrace trace = trace_with(program_with(), {});
   QueueLog log;
+  std::size_t start = 0;  // The process that has the connection.
 
  private:
   void follow(const auto& messages) {
     for (const auto& message : messages) {
-      for (const QueueEvent& event : message.events) log.take(event, {});
+      for (const QueueEvent& event : message.events) log.take(event, {.start = start});
     }
   }
 
@@ -150,6 +151,32 @@ TEST_CASE("queues: a processing list holds a message until LREM, or until it is 
   CHECK(with.states() == "ahw");
   with.receive(":1\r\n$6\r\nid0001\r\n");
   CHECK(with.states() == "aww");
+}
+
+TEST_CASE("queues: the holder of a message is renamed if its successors read under other names") {
+  const bool is_list = GENERATE(false, true);
+  QueueConversation with("redis", is_list ? "" : "in {}-0");
+  const auto read_as = [&](const std::string& name) {
+    with.send(resp(is_list ? "BLMOVE in " + name + " LEFT RIGHT 1"
+                           : "XREADGROUP GROUP g " + name + " STREAMS in >"));
+  };
+  read_as("first");
+  with.receive(is_list ? "$6\r\n" + id_of_input(0) + "\r\n"
+                       : "*1\r\n*2\r\n$2\r\nin\r\n*1\r\n*2\r\n$3\r\n1-0\r\n" + resp("id 7-7"));
+  REQUIRE(with.states() == "hww");
+  const auto is_renamed = [&] {
+    return with.log.has_renamed_holder(with.log.messages[0].holds.begin()->second, with.trace);
+  };
+
+  with.trace.starts.resize(3);
+  with.trace.starts[0].ended = Time(1s);
+  CHECK_FALSE(is_renamed());  // No later process has read yet.
+  with.start = 1;
+  read_as("second");
+  CHECK(is_renamed());
+  with.start = 2;
+  read_as("first");
+  CHECK_FALSE(is_renamed());
 }
 
 TEST_CASE("queues: a hash holds popped messages only if the program also removes them from it") {
