@@ -2,14 +2,16 @@
 // (checkers/impact.h).
 //
 // A record is gone if a rule has marked it as lost, or if the last read to the end of its partition
-// had to return it and did not. The rules check only what was promised, so this file also reports
-// the loss of records sent with acks=1 or acks=0. Records that retention, DeleteRecords or
-// compaction may have removed are never counted. Definitions: docs/checkers/history-format.md.
+// had to return it and did not, or if other records have taken its place. The rules check only what
+// was promised, so this file also reports the loss of records sent with acks=1 or acks=0. That
+// retention, DeleteRecords or compaction may have removed a record is never counted as a loss.
+// Definitions: docs/checkers/history-format.md.
 #include <algorithm>
 #include <map>
 
 #include "checkers/log/final_polls.h"
 #include "checkers/log/log_rules.h"
+#include "checkers/log/replacements.h"
 
 namespace faultline::checkers {
 
@@ -27,6 +29,7 @@ class LossCount {
         history_(check.history),
         model_(check.model),
         required_from_(offsets_required_by_read(check.history, check.promises)),
+        replacements_(check.history, check.model),
         endings_(check.history.partitions.size()),
         returned_(check.model.values.size(), false) {
     for (const RetentionPolicy& policy : check.promises.retention) {
@@ -129,15 +132,18 @@ class LossCount {
       return;
     }
 
-    if (returned_[row] || endings_[value.partition].compacted) return;
-    std::uint32_t witness = missed_by(send, record);
-    if (witness == no_row && send.unpromised_ok) witness = replaced_by(record);
-    if (witness == no_row) {
-      if (value.first_ok_read == no_row) ++loss.unknown;
-      return;
+    if (returned_[row]) return;
+    const bool is_compacted = endings_[value.partition].compacted;
+    std::uint32_t witness = is_compacted ? no_row : missed_by(send, record);
+    if (witness == no_row && !is_compacted && send.unpromised_ok) witness = replaced_by(record);
+    if (witness != no_row) {
+      ++loss.lost;
+      if (send.unpromised_ok) report(send, record, witness);
+    } else if (replacements_.has_replaced(send, record)) {
+      ++loss.lost;  // The finding is inconsistent-offsets.
+    } else if (value.first_ok_read == no_row && !is_compacted) {
+      ++loss.unknown;
     }
-    ++loss.lost;
-    if (send.unpromised_ok) report(send, record, witness);
   }
 
   // For a record that is missing from the last pass, returns the final read that should have
@@ -214,7 +220,8 @@ class LossCount {
   const LogHistory& history_;
   const LogModel& model_;
   const std::vector<std::int64_t> required_from_;  // For each partition, at its last final read.
-  std::vector<Ending> endings_;                    // The ending of each partition.
+  const Replacements replacements_;
+  std::vector<Ending> endings_;  // The ending of each partition.
   // For each value, whether the last pass over its partition returned it.
   std::vector<bool> returned_;
   // Each process's polls that are not ok, in ascending order.

@@ -1,10 +1,12 @@
 // Tests the fast checker against the definitions on arbitrary histories, and against itself on
 // realistic histories.
 #include <algorithm>
+#include <set>
 
 #include "base/random.h"
 #include "catch2.h"
 #include "checkers/formats/history_jsonl.h"
+#include "checkers/log/replacements.h"
 #include "naive_log_checker.h"
 #include "random_history.h"
 #include "some_rules.h"
@@ -57,6 +59,36 @@ TEST_CASE(
   }
 }
 
+TEST_CASE("log checker: finds the replaced records of the definition, and counts each as lost") {
+  std::uint64_t histories_with = 0;
+  for (std::uint64_t seed = 0; seed < 20000; ++seed) {
+    RandomStream random = RandomSource(seed).stream("nonsense");
+    const LogHistory history = nonsense_history(random);
+    const LogPromises promises;
+    NaiveLogChecker naive(history, promises);
+    naive.counts();
+
+    const LogModel model = build_log_model(history);
+    const Replacements replacements(history, model);
+    std::set<std::uint32_t> found;
+    for (const LogOperation& send : history.operations) {
+      for (auto [r, end] = history.sent_range(send); r < end; ++r) {
+        if (send.outcome == Outcome::ok && replacements.has_replaced(send, r)) found.insert(r);
+      }
+    }
+    INFO("seed " << seed);
+    REQUIRE(found == naive.replaced());
+    if (found.empty()) continue;
+
+    ++histories_with;
+    const auto is_final = [](const LogOperation& one) -> bool { return one.final_read; };
+    if (std::ranges::any_of(history.operations, is_final)) continue;
+    for (const auto& lost : check_run_log(history).lost) found.erase(lost.record);
+    REQUIRE(found.empty());
+  }
+  CHECK(histories_with > 100);
+}
+
 TEST_CASE(
     "log checker: histories of a correct log are valid, and their round trip through the file "
     "changes nothing") {
@@ -66,6 +98,7 @@ TEST_CASE(
     const LogHistory history = sound_history(random);
     const Verdict verdict = check_log(history, LogPromises::idempotent());
     REQUIRE(verdict.outcome == Verdict::Outcome::valid);
+    REQUIRE_FALSE(verdict.impact.any());
     REQUIRE(verdict.vacuity.acknowledged == verdict.vacuity.acknowledged_read);
     const auto again = formats::read_history(formats::write_history(history), "again");
     REQUIRE(again.has_value());

@@ -98,6 +98,36 @@ TEST_CASE(
   }
 }
 
+TEST_CASE("loss: records that were read and then replaced are lost, also without a final read") {
+  Script script;
+  for (std::int64_t i = 0; i < 4; ++i) script.send(1, {i, 10 + i});
+  script.poll(2, {{0, 10}, {1, 11}, {2, 12}, {3, 13}});
+  script.send(1, {1, 20});  // The log was cut at offset 1.
+  std::uint64_t lost = 3;
+  LogPromises promises;
+  SECTION("the run ends here") {}
+  SECTION("the log is compacted") { promises.retention.push_back({.compact = true}); }
+  SECTION("retention has deleted those offsets before the final read") {
+    script.final_poll(3, {}, 4);
+    promises = deleting_below(4);
+  }
+  SECTION("a later poll still gets the last two") {
+    script.poll(3, {{2, 12}, {3, 13}});
+    lost = 1;
+  }
+  CHECK(check_run_log(script.history(), promises).impact.acks_all.lost == lost);
+}
+
+TEST_CASE("loss: a record that comes back after another one has had its offset is not lost") {
+  Script script;
+  script.send(1, {0, 10});
+  script.send(1, {0, 20});
+  script.poll(2, {{0, 10}});
+  const Verdict verdict = check_run_log(script.history());
+  REQUIRE(verdict.impact.acks_all == Loss{.records = 2, .lost = 1});
+  CHECK(script.history().records[verdict.lost.at(0).record].value == 20);
+}
+
 TEST_CASE("loss: compaction loses a record only by removing the last one of a key") {
   Script script;
   const RecordAttributes keyed{.key = 7};

@@ -46,6 +46,18 @@ class NaiveLogChecker {
     return counts_;
   }
 
+  /// Returns the indices of the records that checkers/log/replacements.h calls replaced. Call
+  /// counts() first.
+  std::set<std::uint32_t> replaced() const {
+    std::set<std::uint32_t> found;
+    for (const LogOperation& send : history_.operations) {
+      for (auto [r, end] = history_.sent_range(send); r < end; ++r) {
+        if (send.outcome == Outcome::ok && is_replaced(send, history_.records[r])) found.insert(r);
+      }
+    }
+    return found;
+  }
+
  private:
   /// A (partition, value) or (partition, offset) pair.
   using Key = std::pair<std::uint32_t, std::int64_t>;
@@ -72,6 +84,44 @@ class NaiveLogChecker {
         }
       }
     }
+  }
+
+  std::vector<std::pair<const LogOperation*, LogRecord>> sightings(PartitionIndex partition) const {
+    std::vector<std::pair<const LogOperation*, LogRecord>> all;
+    for (const LogOperation& operation : history_.operations) {
+      for (const bool sends : {true, false}) {
+        for (const LogRecord& record : side_of(operation, sends)) {
+          if (operation.outcome == Outcome::ok && record.partition == partition &&
+              record.offset != no_offset)
+            all.emplace_back(&operation, record);
+        }
+      }
+    }
+    return all;
+  }
+
+  bool is_replaced(const LogOperation& send, const LogRecord& record) const {
+    const std::uint32_t partition = record.partition.value();
+    const std::vector<std::int64_t> offsets = offsets_of({partition, record.value});
+    if (offsets.empty()) return false;
+    std::uint32_t since = record.offset == no_offset ? no_event : send.completion_index;
+    if (const auto readers = readers_.find({partition, record.value});
+        record.offset == no_offset && readers != readers_.end()) {
+      for (const LogOperation* poll : readers->second)
+        since = std::min(since, poll->completion_index);
+    }
+    for (const auto& [operation, seen] : sightings(record.partition)) {
+      if (seen.value == record.value) since = std::max(since, operation->invoke_index);
+    }
+
+    return std::ranges::any_of(sightings(record.partition), [&](const auto& sighting) {
+      const auto& [operation, seen] = sighting;
+      if (log_.at({partition, seen.offset}).size() < 2) return false;
+      if (offsets == std::vector{seen.offset} && operation->invoke_index > since) return true;
+      const auto writer = writer_.find({partition, seen.value});
+      return seen.offset <= offsets.front() && writer != writer_.end() &&
+             writer->second->invoke_index > since;
+    });
   }
 
   std::span<const LogRecord> side_of(const LogOperation& operation, bool sends) const {
