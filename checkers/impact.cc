@@ -29,6 +29,7 @@ Impact& Impact::operator+=(const Impact& other) {
   acks_1 += other.acks_1;
   acks_0 += other.acks_0;
   by_groups += other.by_groups;
+  by_share_groups += other.by_share_groups;
   return *this;
 }
 
@@ -45,6 +46,11 @@ std::string impact_text(const Impact& impact) {
     text +=
         fmt::format("{}a group never processed {} of the {} records below its committed offsets",
                     text.empty() ? "" : ", and ", skipped.lost, skipped.records);
+  }
+  if (const Loss& dropped = impact.by_share_groups; dropped.lost > 0) {
+    text += fmt::format("{}a share group dropped {}{} of {} records without a dead letter",
+                        text.empty() ? "" : ", and ", dropped.unknown > 0 ? "at least " : "",
+                        dropped.lost, dropped.records);
   }
   return text;
 }

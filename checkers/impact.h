@@ -30,9 +30,18 @@ struct Impact {
   /// The records below a group's committed offset. They count as lost if the group never processed
   /// them.
   Loss by_groups{};
+  /// The records that share groups had to finish, counted once for each group. They count as lost
+  /// if the group gave them up: no member accepted them, and they have no dead letter. They are
+  /// unknown if the dead letters were not read.
+  Loss by_share_groups{};
 
-  std::uint64_t lost() const { return acks_all.lost + acks_1.lost + acks_0.lost + by_groups.lost; }
+  /// Returns the records that the logs no longer have.
+  std::uint64_t lost_by_logs() const { return acks_all.lost + acks_1.lost + acks_0.lost; }
+  std::uint64_t lost() const { return lost_by_logs() + by_groups.lost + by_share_groups.lost; }
   bool any() const { return lost() > 0; }
+  /// Returns whether the impact says more about a failure than its rule does. Share groups give
+  /// records up in correct runs too, so that loss follows the failure in a headline.
+  bool leads_failure() const { return lost() > by_share_groups.lost; }
 
   Impact& operator+=(const Impact& other);
   bool operator==(const Impact&) const = default;

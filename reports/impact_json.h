@@ -24,6 +24,7 @@ template <class Json>
 void to_json(Json& json, const Impact& impact) {
   json = Json{{"acks_all", impact.acks_all}, {"acks_1", impact.acks_1}, {"acks_0", impact.acks_0}};
   if (impact.by_groups.records > 0) json["by_groups"] = impact.by_groups;
+  if (impact.by_share_groups.records > 0) json["by_share_groups"] = impact.by_share_groups;
 }
 
 template <class Json>
@@ -32,6 +33,7 @@ void from_json(const Json& json, Impact& impact) {
   json.at("acks_1").get_to(impact.acks_1);
   json.at("acks_0").get_to(impact.acks_0);
   if (json.contains("by_groups")) json.at("by_groups").get_to(impact.by_groups);
+  if (json.contains("by_share_groups")) json.at("by_share_groups").get_to(impact.by_share_groups);
 }
 
 }  // namespace faultline::checkers

@@ -145,10 +145,13 @@ std::vector<Row> vacuity_rows(const Vacuity& did, const checkers::Impact& impact
       {"operations", fmt::format("{} ({} sends, {} polls): {} ok, {} failed, {} indefinite ({})",
                                  did.operations, did.sends, did.polls, did.ok, did.failed,
                                  did.indefinite, share(did.indefinite, did.operations))});
-  rows.push_back({"acknowledged",
-                  records_read(did.acknowledged, did.acknowledged_read,
-                               impact.acks_all.lost + impact.acks_1.lost),
-                  true});
+  const std::uint64_t lost = impact.acks_all.lost + impact.acks_1.lost;
+  std::string acknowledged = records_read(did.acknowledged, did.acknowledged_read, lost);
+  if (const std::uint64_t dropped = impact.by_share_groups.lost; dropped > 0) {
+    if (lost == 0) acknowledged = fmt::format("{} records", did.acknowledged);
+    acknowledged += fmt::format("; share groups dropped {}", dropped);
+  }
+  rows.push_back({"acknowledged", std::move(acknowledged), true});
   if (did.sent_acks_0 > 0)
     rows.push_back({"sent, acks=0",
                     records_read(did.sent_acks_0, did.sent_acks_0_read, impact.acks_0.lost), true});

@@ -100,6 +100,13 @@ Time QueueCheck::born(std::int64_t offset) const {
   return writer == nullptr ? Time::min() : writer->invoked;
 }
 
+void QueueCheck::count_dropped() const {
+  // A history shows that its group has no dead-letter topic only by a drain that has read none.
+  const bool may_have_letter =
+      !group.has_all_dead_letters && (group.promises_dead_letters || !group.drained_at);
+  ++(may_have_letter ? dropped.unknown : dropped.lost);
+}
+
 void QueueCheck::report(std::string_view rule, std::string_view variant, std::int64_t offset,
                         Time at, const Sentence& what) const {
   found.add(rule, [&] {
@@ -140,9 +147,16 @@ Verdict check_shares(const LogHistory& history, const LogPromises& promises) {
       ENSURE(subscription.partition.value() < logs.size());
       const shares::QueueModel model(history.shares, group, subscription.partition, delays);
       const shares::QueueLog& log = logs[subscription.partition.value()];
-      const shares::QueueCheck check{history, group,          subscription,
-                                     delays,  model,          log,
-                                     found,   verdict.shares, counts_expired ? &expired : nullptr};
+      const shares::QueueCheck check{.history = history,
+                                     .group = group,
+                                     .subscription = subscription,
+                                     .delays = delays,
+                                     .model = model,
+                                     .log = log,
+                                     .found = found,
+                                     .totals = verdict.shares,
+                                     .expired = counts_expired ? &expired : nullptr,
+                                     .dropped = verdict.impact.by_share_groups};
       check_delivered_records(check);
       if (subscription.may_lose_records) {
         check_lossy_log(check);

@@ -131,18 +131,31 @@ class RecordFates {
   // The log may have dropped this record at any time, so every fate is legal.
   void count_removable(std::int64_t offset) const {
     const Fate fate = fate_by(offset, no_deadline);
-    if (fate == Fate::open || fate == Fate::exhausted) count_expired(offset);
-    if (fate != Fate::accepted && fate != Fate::rejected) return;
+    if (fate == Fate::open || fate == Fate::exhausted) return count_expired(offset);
+    if (fate == Fate::in_doubt) return;
     ++check_.totals.records;
     ++(fate == Fate::accepted ? check_.totals.accepted : check_.totals.rejected);
+    count_impact(offset, fate);
+  }
+
+  void count_impact(std::int64_t offset, Fate fate) const {
+    ++check_.dropped.records;
+    const bool may_be_accepted = fate == Fate::accepted || fate == Fate::in_doubt;
+    if (!may_be_accepted && !dead_letters_.contains(offset)) check_.count_dropped();
   }
 
   // In a compacted log, a later record of the same key may have taken this one's place.
   void count_expired(std::int64_t offset) const {
     const QueueLog& log = check_.log;
-    if (check_.expired == nullptr || log.is_compacted || offset >= log.start ||
-        !model_.trail(offset).holds.empty())
-      return;
+    if (check_.expired == nullptr || log.is_compacted || offset >= log.start) return;
+    const RecordTrail& trail = model_.trail(offset);
+    if (!trail.holds.empty()) {
+      // An ACCEPT fails if the record is deleted first, but the member has done its work.
+      const bool is_processed =
+          std::ranges::count(trail.acks, ShareAckType::accept, &Acknowledgement::type) > 0;
+      return count_impact(offset, is_processed ? Fate::accepted : Fate::open);
+    }
+
     ++*check_.expired;
     check_.report(anomaly::lost_by_group, "share", offset, group_.drained_at.value_or(Time{}),
                   say("was deleted before any member had received it"));
@@ -159,6 +172,7 @@ class RecordFates {
 
     ShareTotals& totals = check_.totals;
     ++totals.records;
+    if (fate != Fate::open || is_skipped(passing)) count_impact(offset, fate);
     const Time at = passing != nullptr ? passing->ended : group_.drained_at.value_or(Time{});
     switch (fate) {
       case Fate::open: return report_open(offset, at, passing);
@@ -196,6 +210,11 @@ class RecordFates {
     return is_within_lag || writer.completed < *group_.drained_at - group_.lock_duration;
   }
 
+  // Returns whether the group counts an open record as finished. Otherwise the record is stuck.
+  bool is_skipped(const ShareProgress* passing) const {
+    return passing != nullptr || (!progress_.empty() && progress_.back().lag == 0);
+  }
+
   void report_open(std::int64_t offset, Time at, const ShareProgress* passing) {
     first_open_ = Time::min();
     const Sentence state = say("was never accepted or rejected, and had at most {} of {} attempts",
@@ -204,7 +223,7 @@ class RecordFates {
       check_.report(
           anomaly::share_lost, "", offset, at,
           say("{}, but the start offset is {}", state, part::Offset{passing->start_offset}));
-    } else if (!progress_.empty() && progress_.back().lag == 0) {
+    } else if (is_skipped(passing)) {
       check_.report(anomaly::share_lost, "", offset, at, state + ", but the lag is 0");
     } else {
       check_.report(anomaly::share_stuck, "", offset, at, state + ", but no fetch returns it");

@@ -2,6 +2,10 @@
 // state. An offset then stands for different records at different times, and any record may come
 // again. So a record is known by its value here, and what remains of the promise is this: each
 // record that the log has at the end is delivered and finished.
+#include <optional>
+#include <set>
+#include <utility>
+
 #include "checkers/shares/queue_rules.h"
 
 namespace faultline::checkers::shares {
@@ -16,6 +20,9 @@ class LossyLog {
     }
     for (const ShareProgress& seen : group_.progress) {
       if (is_mine(seen) && group_.drained_at && seen.sent >= *group_.drained_at) last_ = &seen;
+    }
+    for (const ShareDeadLetter& letter : group_.dead_letters) {
+      if (is_mine(letter)) letters_.emplace(letter.offset, letter.value);
     }
   }
 
@@ -96,6 +103,12 @@ class LossyLog {
               part::Value{*letter.value}));
   }
 
+  // A letter without a copy can only be told by its offset.
+  bool has_letter(const LogRecord& record) const {
+    return letters_.contains({record.offset, record.value}) ||
+           letters_.contains({record.offset, std::nullopt});
+  }
+
   void check_record(const LogRecord& record) const {
     const QueueLog& log = check_.log;
     const LogOperation* writer = sender_of(record.value);
@@ -110,17 +123,23 @@ class LossyLog {
     ShareTotals& totals = check_.totals;
     ++totals.records;
     const Life life = life_of(record.offset, record.value, *writer);
+    const bool is_exhausted = life.most_attempts >= group_.delivery_limit;
+    const bool is_lost = is_passed || (last_ != nullptr && last_->lag == 0);
+    ++check_.dropped.records;
+    const bool may_be_accepted = life.is_accepted || (life.is_in_doubt && !life.is_rejected);
+    if (!may_be_accepted && (life.is_rejected || is_exhausted || is_lost) && !has_letter(record))
+      check_.count_dropped();
+
     if (life.is_accepted) {
       ++totals.accepted;
     } else if (life.is_rejected || life.is_in_doubt) {
       ++(life.is_rejected ? totals.rejected : totals.in_doubt);
-    } else if (life.most_attempts >= group_.delivery_limit) {
+    } else if (is_exhausted) {
       ++totals.exhausted;
       check_.report(anomaly::share_exhausted, "", record.offset, *group_.drained_at,
                     say("was never accepted or rejected: the group allows {} attempts",
                         group_.delivery_limit));
     } else {
-      const bool is_lost = is_passed || (last_ != nullptr && last_->lag == 0);
       check_.report(is_lost ? anomaly::share_lost : anomaly::share_stuck, "", record.offset,
                     *group_.drained_at,
                     say("has the value {} at the end. That record was never accepted or rejected, "
@@ -134,6 +153,7 @@ class LossyLog {
   const ShareGroupHistory& group_;
   std::int64_t from_;                    // The first offset that must be finished.
   const ShareProgress* last_ = nullptr;  // The progress after the drain.
+  std::set<std::pair<std::int64_t, std::optional<std::int64_t>>> letters_;  // Offsets and values.
 };
 
 }  // namespace

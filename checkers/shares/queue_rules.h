@@ -35,11 +35,14 @@ struct QueueCheck {
   /// Counts the records that retention took before their delivery. It is null unless the group is
   /// one of LogPromises::at_least_once_groups.
   std::uint64_t* expired;
+  Loss& dropped;  // See Impact::by_share_groups.
 
   /// Returns the operation that has sent the record at `offset`, or nullptr if that is unknown.
   const LogOperation* writer_of(std::int64_t offset) const;
   /// Returns a time before which the record did not exist.
   Time born(std::int64_t offset) const;
+  /// Counts a finished record that no member has accepted and that has no known dead letter.
+  void count_dropped() const;
   /// Reports "offset 7 of t-0 in share group g " followed by `what`.
   void report(std::string_view rule, std::string_view variant, std::int64_t offset, Time at,
               const Sentence& what) const;

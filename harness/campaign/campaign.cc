@@ -343,8 +343,9 @@ Campaign::Verdict Campaign::verdict() const {
     metrics +=
         fmt::format("; {} went beyond the fault model, where data may be lost and service may stop",
                     beyond_model);
-  if (!impact().any()) {
+  if (!impact().any() || (!rule.empty() && !impact().leads_failure())) {
     const std::string found = found_text(reports_, rule);
+    if (impact().any()) metrics += "; " + impact_text(impact());
     return {word, found.empty() ? metrics : found + "; " + metrics};
   }
 

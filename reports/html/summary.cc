@@ -47,7 +47,7 @@ void set_impact(Summary& summary, const checkers::Impact& impact,
   summary.impact = impact;
   summary.impact_as_found = as_found;
   const checkers::Impact& whole = as_found && as_found->any() ? *as_found : impact;
-  if (!whole.any()) return;
+  if (!whole.any() || (summary.verdict != "valid" && !whole.leads_failure())) return;
 
   if (summary.sentence.empty() && summary.verdict != "valid") summary.sentence = summary.headline;
   summary.headline = impact_text(whole);

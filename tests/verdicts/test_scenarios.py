@@ -292,7 +292,7 @@ def test_retention_takes_records_from_a_group_in_a_compacted_topic_too(run):
 
 def test_retention_takes_records_from_a_share_group(run):
     text = EXPIRING + settings(log_retention_ms=500) + TOPIC + WRITER + READER
-    text += 'share_group = [{ name = "q" }]\n'
+    text += 'share_group = [{ name = "q", poison = 0, reject = 0, late = 0 }]\n'
     assert first_line(run(text, duration="3s")) == "valid: 1 of 1 seed"
     text += 'fault = [{ at = "500ms", kind = "kill", node = "q-0", restart_after = "2s" }]\n'
     assert "a group never processed" in first_line(run(text, duration="3s"))
@@ -364,7 +364,8 @@ def test_what_a_sweep_once_found_is_no_false_alarm(base, values, seed):
 
 
 def test_a_slow_network_is_no_false_alarm(run):
-    text = 'like = "kafka-4"\nnetwork.latency = "400ms"\nshare_group = [{ name = "q" }]\n' + THREE
+    text = 'like = "kafka-4"\nnetwork.latency = "400ms"\n' + THREE
+    text += 'share_group = [{ name = "q", poison = 0, reject = 0 }]\n'
     assert first_line(run(text, duration="40s")).startswith("valid: 1 of 1 seed")
 
 

@@ -204,7 +204,8 @@ std::string loss_text(checkers::Impact impact, checkers::Acks acks) {
   if (acks != all) impact.acks_all.lost = 0;
   if (acks != leader) impact.acks_1 = {};
   if (acks != none) impact.acks_0 = {};
-  if (impact.lost() == impact.by_groups.lost) return {};
+  impact.by_share_groups = {};
+  if (impact.lost_by_logs() == 0) return {};
   if (acks != all || !has_weaker) return impact_text(impact);
   return checkers::impact_text({.acks_all = impact.acks_all}) + " (acks=all)";
 }
