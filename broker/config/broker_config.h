@@ -42,6 +42,10 @@ struct OwnFeatures {
   bool syncs_internal_topics = true;
   /// After the leader refuses a batch with a retriable error, it defers the following batches.
   bool defers_after_refusal = true;
+  /// Retention by time spares a segment for LogConfig::retention_grace_ms after its last append.
+  bool has_retention_grace = true;
+  /// The start offset that a share group's reset policy chooses is stored before any delivery.
+  bool stores_share_start = true;
 };
 
 /// A topic of KAFKA_CREATE_TOPICS. A count of -1 and an empty policy select the broker's default.

@@ -31,7 +31,8 @@ struct LogCommons {
   /// not closed.
   Tally closing_segments;
   std::size_t read_files_max = SIZE_MAX;
-  TrustedWall* wall = nullptr;  // The broker's trusted time. Without it, each log has its own.
+  TrustedWall* wall = nullptr;      // The broker's trusted time. Without it, each log has its own.
+  bool has_retention_grace = true;  // See OwnFeatures::has_retention_grace.
 
   std::list<TailCache*> caches;     // The caches that hold batches, ordered by their last append.
   std::deque<Segment*> read_files;  // The segments that were most recently opened for a read.

@@ -26,9 +26,10 @@ bool Retention::too_old(const Segment& segment) {
   if (!config_.deletes || config_.retention_ms < 0) return false;
   const std::int64_t newest = segment.index.max_timestamp();
   const bool has_timestamp = newest != SparseIndex::no_timestamp;
-  const std::int64_t kept_ms = has_timestamp
-                                   ? std::min(config_.retention_ms, config_.retention_grace_ms)
-                                   : config_.retention_ms;
+  const bool has_grace = context_.commons == nullptr || context_.commons->has_retention_grace;
+  const std::int64_t grace_ms = has_grace ? config_.retention_grace_ms : 0;
+  const std::int64_t kept_ms =
+      has_timestamp ? std::min(config_.retention_ms, grace_ms) : config_.retention_ms;
   const std::int64_t idle_ms = (context_.clock.now() - segment.last_append) / 1ms;
   if (idle_ms < kept_ms) return false;
   // A segment that this process has kept for the whole retention time is old, whatever the trusted

@@ -58,10 +58,11 @@ void PartitionLog::expire_producers(Duration age) {
 Result<std::uint32_t> PartitionLog::apply_retention(std::int64_t high_watermark) {
   TRY(check_open());
   // Only durable segments are removed. With flush.messages above 1 the next sync may be far away,
-  // so closed segments are synced now.
-  const bool closed_unsynced =
-      !config_.group_commit() && segments_.active()->base_offset > durable_end_;
-  if (closed_unsynced) TRY(flush());
+  // so closed segments are synced now, and so is an active one that has expired.
+  if (!config_.group_commit() && log_end_ > durable_end_) {
+    const Segment& active = *segments_.active();
+    if (active.base_offset > durable_end_ || retention_.too_old(active)) TRY(flush());
+  }
   return on_own_fiber(tasks_, "log.retention",
                       [this, high_watermark] { return retire_segments(high_watermark); });
 }

@@ -365,6 +365,7 @@ Result<> Broker::open_replicas() {
   replicas.producers_max = static_cast<std::size_t>(config_.max_producers_per_partition);
   set_limits(directory_->partitions().commons(), config_);
   directory_->partitions().commons().wall = &clock_file_.wall();
+  directory_->partitions().commons().has_retention_grace = config_.own.has_retention_grace;
   replicas.history = [this] {
     return std::pair(quorum_->core().history().lineage, metadata_.position());
   };

@@ -32,7 +32,12 @@ void Manager::end(const SessionPtr& session) {
   sessions_.close(session);
   const auto group = groups_.find(session->group);
   if (group == groups_.end()) return;
-  for (const auto& [id, partition] : group->second->partitions) partition->release(session->member);
+  for (const auto& [id, partition] : group->second->partitions) {
+    partition->release(session->member);
+    // Kafka drops a group's share-partitions with its last session on this broker.
+    if (partition->has_unstored_start() && !sessions_.has_group(session->group))
+      partition->close(ErrorCode::fenced_state_epoch);
+  }
 }
 
 std::shared_ptr<SharePartition> Manager::find(std::string_view group,

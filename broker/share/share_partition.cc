@@ -183,7 +183,7 @@ Time SharePartition::tick() {
     observe({Decision::Kind::checked});
     const bool has_work = window_->has(RecordState::acquired) ||
                           window_->has(RecordState::archiving) || needs_store();
-    if (has_work) return window_->next_expiry();
+    if (has_work || has_unstored_start()) return window_->next_expiry();
   }
   // The coordinator has everything, so closing loses nothing.
   if (commons_.env.clock.now() >= after(used_at_, window_ ? unused_time_max : unused_load_time_max))
@@ -262,6 +262,9 @@ Outcome<> SharePartition::load(const protocol::ReadShareGroupStateResponse::Topi
   // A chosen start is written before any delivery. Otherwise the next leader would choose again,
   // and skip the records between the two choices.
   if (has_start) lease_.renew(sent);
+  // With "earliest", the next leader makes the same choice, so there is nothing to forget.
+  defers_start_ = !has_start && !commons_.config.own.stores_share_start &&
+                  group_->config().share_auto_offset_reset != "earliest";
 
   reachable(probes::share_state_loaded);
   commons_.env.trace.emit(share_loaded, {{"group", group_->id()},
@@ -277,7 +280,7 @@ protocol::WriteShareGroupStateRequest::Topic::Partition SharePartition::next_wri
   return {.partition = partition_->id().partition,
           .state_epoch = state_epoch_,
           .leader_epoch = leader_epoch_,
-          .start_offset = window_->start(),
+          .start_offset = has_unstored_start() ? -1 : window_->start(),
           .state_batches = window_->unstored()};
 }
 

@@ -46,6 +46,9 @@ class SharePartition {
   /// UNKNOWN_TOPIC_OR_PARTITION (the coordinator has no such state).
   Outcome<> check_open();
   void close(ErrorCode why);
+  /// Returns whether only this object knows where the group began. That requires a broker without
+  /// OwnFeatures::stores_share_start, and ends with the first change that has to be stored.
+  bool has_unstored_start() const { return defers_start_ && window_->version() == 0; }
 
   // --- fetching (share_partition_fetch.cc); these require window() ---
 
@@ -121,6 +124,7 @@ class SharePartition {
   // These members change, and exist only in memory.
   std::unique_ptr<Window> window_;
   std::int32_t state_epoch_ = -1;
+  bool defers_start_ = false;  // It is set only together with `window_`.
   ErrorCode why_closed_ = ErrorCode::none;
   Lease lease_;
   Time lease_wanted_since_;

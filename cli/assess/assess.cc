@@ -141,6 +141,20 @@ class AssessCommand {
     return !interruption_->requested();
   }
 
+  // The differences from Kafka that the result names depend on the faults of all its runs.
+  harness::Scenario with_all_faults(const harness::Scenario& model) const {
+    harness::Scenario all = model;
+    const auto add = [&](const StandardFault& fault) {
+      const std::optional<harness::Scenario> one = with_fault(model, fault, 1);
+      if (!one) return;
+      all.faults.insert(all.faults.end(), one->faults.begin(), one->faults.end());
+      all.duration = std::max(all.duration, one->duration);
+    };
+    for (const StandardFault* fault : faults_) add(*fault);
+    if (hunts_) std::ranges::for_each(harness::assess::fault_combinations(), add);
+    return all;
+  }
+
   Result<> prepare(harness::assess::ReadSetup read) {
     assessment_.setup = std::move(read.setup);
     assessment_.sources = std::move(read.sources);
@@ -155,7 +169,7 @@ class AssessCommand {
     faults_ = TRY(chosen_faults(options_.faults));
 
     const harness::Scenario model = TRY(harness::assess::model_of(assessment_.setup));
-    assessment_.model = model.system->reporting().conditions(model);
+    assessment_.model = model.system->reporting().conditions(with_all_faults(model));
     std::ranges::move(model_rows(assessment_.setup, model), std::back_inserter(assessment_.model));
 
     std::vector<std::string> impossible;

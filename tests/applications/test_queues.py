@@ -26,12 +26,20 @@ class Queues(AppCase):
         self.assertIn("with XACK, and was killed", result["failure"]["cause"])
         self.assertTrue(result["deterministic"])
         self.assertNotIn("behaviour", result["conditions"])
+        self.assertNotIn("unlike Kafka", result["conditions"])
         self.call(1, "run", result["failure"]["report"], "--allow-commands")
 
     def test_a_pending_entry_is_late_and_not_lost(self):
         result = self.app(3, *REDIS, "--writes", "-", *KILLS, *WORKER, "forgets")
         self.assertEqual(result["failure"]["mistake"], "redis-pending-not-claimed")
         self.assertEqual(result["faults"]["kill"]["records_lost"], 0)
+        self.assertIn("your own with the id 0", result["failure"]["fix"])
+
+    def test_the_fix_for_a_pending_entry_knows_that_the_consumer_name_has_changed(self):
+        result = self.app(3, *REDIS, "--writes", "-", *KILLS, *WORKER, "renames")
+        self.assertEqual(result["failure"]["mistake"], "redis-pending-not-claimed")
+        self.assertIn("took another name", result["failure"]["fix"])
+        self.assertNotIn("id 0", result["failure"]["fix"])
 
     def test_a_list_with_recovery_holds_on_enqueued_input(self):
         faults = ("--faults", "kill,server-down,lost-request", "--runs", 6)
@@ -56,7 +64,8 @@ class Queues(AppCase):
         self.assertIn("Faultline's own client", result["failure"]["text"])
 
     def test_a_queue_mixes_with_a_topic(self):
-        self.app(NO_FAILURE, *REDIS, "--writes", "out", *KILLS, *WORKER, "kafka")
+        result = self.app(NO_FAILURE, *REDIS, "--writes", "out", *KILLS, *WORKER, "kafka")
+        self.assertIn("if a program uses them", result["conditions"]["unlike Kafka"])
 
     @pytest.mark.needs("app/nats", "nats-server")
     def test_a_core_subscription_loses_messages(self):

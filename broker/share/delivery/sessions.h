@@ -79,6 +79,10 @@ class Sessions {
   bool contains(std::string_view group, const MemberId& member) const {
     return all_.contains({group, member.text()});
   }
+  bool has_group(std::string_view group) const {
+    const auto first = all_.lower_bound({group, ""});
+    return first != all_.end() && first->first.first == group;
+  }
   std::size_t size() const { return all_.size(); }
   bool is_full() const { return all_.size() >= count_max_; }
   std::size_t bytes() const { return bytes_; }

@@ -57,7 +57,7 @@ Time HandoverWatch::replaced_at(std::int32_t leader_epoch) const {
 std::vector<Finding> HandoverWatch::delivered(std::int32_t leader_epoch, std::int64_t offset,
                                               Time sent) const {
   std::vector<Finding> findings;
-  if (committed_.start < 0)
+  if (needs_stored_start_ && committed_.start < 0)
     add_about_record(findings, {anomaly::share_not_stored, "start"}, offset,
                      "is delivered before the group's first start offset is stored");
   if (sent > replaced_at(leader_epoch))

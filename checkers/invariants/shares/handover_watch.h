@@ -15,6 +15,9 @@ namespace faultline::checkers {
 /// Each function returns at most one finding, without a subject.
 class HandoverWatch {
  public:
+  /// Allows deliveries before the first start offset is stored, as Apache Kafka makes them.
+  void allow_unstored_start() { needs_stored_start_ = false; }
+
   /// Notes a leader's state after a step.
   void decided(const ShareRecords& records) { add_progress(decided_, records); }
   /// A coordinator has accepted a write.
@@ -38,6 +41,7 @@ class HandoverWatch {
   ShareRecords relied_on_;
   std::int32_t relying_epoch_ = -1;  // The highest leader epoch that `relied_on_` is from.
   bool began_without_start_ = false;
+  bool needs_stored_start_ = true;
   std::map<std::int32_t, Time> confirms_;  // The first one of each leader epoch.
 };
 

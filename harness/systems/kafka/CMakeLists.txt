@@ -3,6 +3,7 @@ faultline_component(kafka
   SUBFOLDERS . cluster topics spec workloads scripts shares
   COLD system.cc cluster/*.cc workloads/access_load.cc workloads/conformance*.cc scripts/*.cc
     spec/checks.cc spec/sampling.cc spec/group_checks.cc spec/hunting.cc spec/keys.cc
+    spec/difference*.cc spec/exposure.cc
     spec/setting_*.cc spec/shrinking.cc shares/share_setup.cc shares/share_observer.cc
   WARM . cluster topics spec workloads shares
   ALONE scripts/files.cc

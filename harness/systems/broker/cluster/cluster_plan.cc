@@ -4,6 +4,7 @@
 
 #include "broker/controller/users.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
+#include "harness/systems/kafka/spec/differences.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/server_settings.h"
 
@@ -17,14 +18,18 @@ Uuid sample_id(const RandomSource& source, std::string_view name) {
   return Uuid::of(high, low);
 }
 
-OwnFeatures own_features(Like like) {
+// Each switch is a row of kafka_differences().
+OwnFeatures own_features(const Scenario& scenario) {
+  const Like like = spec_of(scenario).like;
   if (like == Like::faultline) return {};
   return {.fast_failover = false,
           .eligible_leaders = like == Like::kafka_4,
           .compares_logs = false,
           .confirms_offsets = false,
           .syncs_internal_topics = false,
-          .defers_after_refusal = false};
+          .defers_after_refusal = false,
+          .has_retention_grace = !imitates_silent_losses(scenario),
+          .stores_share_start = !imitates_silent_losses(scenario)};
 }
 
 // Sets the listeners, the mechanism and the authorizer of a server, and its first user.
@@ -73,7 +78,7 @@ class Plan {
     config.listeners = "0.0.0.0:" + std::to_string(broker_port);
     config.advertised_listeners = name + ":" + std::to_string(broker_port);
     if (is_broker(name)) config.rack = rack_of(scenario_, name);
-    config.own = own_features(spec_of(scenario_).like);
+    config.own = own_features(scenario_);
 
     // Accept any future timestamp. A fault can permanently set a clock back by days, and that
     // broker would otherwise refuse every record for the rest of the run.

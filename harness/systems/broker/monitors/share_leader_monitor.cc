@@ -5,6 +5,7 @@
 #include "broker/share/manager.h"
 #include "harness/systems/broker/monitors/share_monitor.h"
 #include "harness/systems/kafka/shares/share_load.h"
+#include "harness/systems/kafka/spec/differences.h"
 
 namespace faultline::harness {
 namespace {
@@ -138,7 +139,14 @@ std::vector<checkers::Finding> ShareMonitor::check_handover(const share::Observa
   for (ShareMonitor* monitor : handovers_->monitors) monitor->note_commits();
   checkers::HandoverWatch& watch =
       handovers_->watches[{std::string(seen.group), seen.partition.id(), seen.state_epoch}];
+  // Kafka stores the start of a group with "latest" only with the first change of its state.
+  const bool defers_start = imitates_silent_losses(state_.scenario) &&
+                            spec_of_group(seen.group)->reset == StartAt::latest;
+  if (defers_start) watch.allow_unstored_start();
+  const bool relies_on_store = !defers_start || seen.window.version() > 0;
+
   if (seen.kind == ShareDecision::stored) {
+    if (!relies_on_store) return {};
     if (state_.run.skips(seen.window.stored_version() < seen.window.version(),
                          "stored states of share groups that the leader had changed again, because "
                          "the next write has them"))
@@ -154,7 +162,7 @@ std::vector<checkers::Finding> ShareMonitor::check_handover(const share::Observa
     return watch.relied_on(seen.leader_epoch, led.unconfirmed.extract(waiting).mapped().records);
   }
   // Of two equal requests, the earlier one may be confirmed first.
-  if (step.kind == checkers::LockStep::Kind::acknowledgement && !is_waiting)
+  if (step.kind == checkers::LockStep::Kind::acknowledgement && !is_waiting && relies_on_store)
     led.unconfirmed[step.member] = {step.acks, step.after};
 
   watch.decided(step.after);

@@ -10,6 +10,7 @@
 #include "harness/programs/server_programs.h"
 #include "harness/system.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
+#include "harness/systems/kafka/spec/differences.h"
 #include "harness/systems/kafka/spec/server_settings.h"
 #include "harness/systems/kafka/system.h"
 
@@ -52,14 +53,6 @@ constexpr auto kafka_servers =
 // The checks that look into the brokers, for the row "not checked".
 constexpr const char* checks_inside_brokers =
     "invariants of replicas, quorum and retention, final power loss";
-
-// The faults that our broker takes better than Kafka, whichever one it simulates.
-constexpr std::pair<FaultKind, std::string_view> faults_unlike_kafka[] = {
-    {FaultKind::clock_step,
-     "a clock that jumps ahead expires no records or offsets in a running broker. To see them "
-     "expire, shorten their retention"},
-    {FaultKind::disk_full,
-     "a broker with a full disk goes on, where Kafka's stops. To see that, use the fault kill"}};
 
 constexpr ClientTimes quick_clients{1s, 5s, 0s, 1500ms, 300ms, 3s, std::nullopt, 200ms, 3s};
 constexpr Duration quick_pipeline_delivery = 3s;
@@ -348,11 +341,8 @@ std::vector<reports::Row> KafkaSystem::conditions(const Scenario& scenario) cons
   std::vector<reports::Row> rows{{"behaviour", whose, true}};
   if (has_program_brokers(scenario)) rows = {behaviour_row(spec_of(scenario).cluster.program)};
   if (scenario.real) rows = real_conditions(scenario, checks_inside_brokers);
-  for (const auto& [kind, text] : faults_unlike_kafka) {
-    if (is_like_kafka(scenario) && !has_program_brokers(scenario) &&
-        std::ranges::count(scenario.faults, kind, &FaultSpec::kind) > 0)
-      rows.push_back({"unlike Kafka", std::string(text), true});
-  }
+  if (const std::optional<reports::Row> unlike = unlike_kafka_row(scenario))
+    rows.push_back(*unlike);
   const std::vector<std::string> shortened = ShortenedTimeouts(scenario).list();
   if (!shortened.empty())
     rows.push_back(

@@ -115,6 +115,14 @@ TEST_CASE("share store: a state changes only as a request with current epochs sa
   CHECK(after({.after = {{p0, old}, {p1, {0, 6, {-1}}}}}) == "share-store-differs/start");
 }
 
+TEST_CASE("share handover: a start that Kafka does not store excuses no other missing state") {
+  HandoverWatch watch;
+  watch.allow_unstored_start();
+  watch.committed({});
+  CHECK(watch.delivered(1, 10, {}).empty());
+  CHECK(ids_of(watch.relied_on(1, both({available, 1}))) == "share-not-stored/not-committed");
+}
+
 TEST_CASE("share handover: a leader relies only on what is committed, and the next one has it") {
   HandoverWatch watch;
   watch.committed({});
