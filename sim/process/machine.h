@@ -96,9 +96,25 @@ struct Exit {
   bool succeeded() const { return status == 0 && signal == 0; }
 };
 
+/// A fault of the disk that has reached a process. What a power loss does to unsynced data is none.
+struct MetDiskFault {
+  enum class Kind : std::uint8_t {
+    error,    // A call has failed with `error`, or statfs() has shown a full disk.
+    damage,   // The process has read, mapped or sent damaged bytes, or opened a shortened file.
+    missing,  // A lying sync or a replaced disk has taken the file, and it is still missing.
+  };
+
+  Kind kind = Kind::error;
+  std::string path;  // It is relative to the data directory, which itself is "".
+  int error = 0;     // EIO, ENOSPC or EROFS.
+  Time last{};       // When the process last met it, on the node's monotonic clock.
+};
+
 /// The supervisor's observations, accumulated over all starts of the program.
 struct MachineNotes {
   std::uint64_t written_bytes = 0;  // The number of bytes written to the data directory.
+  /// How often a power loss has changed a file outside the data directory.
+  std::uint64_t outside_losses = 0;
   /// Counts the files of the data directory that were mapped for writing. No fault reaches their
   /// content.
   std::uint64_t mapped_files = 0;
@@ -109,6 +125,9 @@ struct MachineNotes {
   /// The most recent damage to the data directory that was found at a start of the program, such as
   /// "log/1 had 512 bytes instead of 700".
   std::vector<std::string> damage{};
+  /// What the running or the last process has met, once for each kind, path and error. Each run()
+  /// and exec() begins with an empty list.
+  std::vector<MetDiskFault> met_disk_faults{};
   bool was_preempted = false;  // That happened in real time, so the run does not repeat.
   /// The calls that were served in the longest start, if that left a single process.
   std::uint64_t start_calls = 0;
