@@ -13,12 +13,6 @@ namespace {
 
 bool is_ready(const ServerProgram& server) { return server.node.is_ready(); }
 
-bool has_lost_power(const sim::World& world) {
-  return world.faults().count_of(sim::FaultKind::crash) +
-             world.faults().count_of(sim::FaultKind::wipe) >
-         0;
-}
-
 }  // namespace
 
 void ServerPrograms::add(const ProgramSpec& program, const TemplateNames& names) {
@@ -212,16 +206,17 @@ void ServerPrograms::check() {
     sim::process::MachineNotes notes = server.node.notes();
     failures += server.node.failures();
     use.written_bytes += notes.written_bytes;
-    use.mapped_files += notes.mapped_files;
+    use.outside_losses += notes.outside_losses;
     use.refused_calls.merge(notes.refused_calls);
     run_.result.program.read_paths.merge(notes.read_paths);
   }
 
   run_.result.metrics.push_back({"server_starts", "starts of servers", starts()});
   run_.result.metrics.push_back({"server_failures", "servers that ended by themselves", failures});
-  if (use.mapped_files > 0)
-    run_.result.metrics.push_back(
-        {"mapped_files", "mapped files, whose content no fault reaches", use.mapped_files});
+  if (use.outside_losses > 0)
+    run_.result.metrics.push_back({"outside_losses",
+                                   "files outside {{data}} that a power loss has changed",
+                                   use.outside_losses});
   for (const std::string& call : use.refused_calls)
     run_.result.metrics.push_back(
         {std::string(refused_call_prefix) + call, "run with the refused call " + call, 1});
@@ -240,10 +235,9 @@ void ServerPrograms::check() {
                   node.failure_reason(), "program-not-run");
   }
 
-  if (use.written_bytes == 0 && has_lost_power(run_.world)) {
+  if (use.written_bytes == 0 && run_.world.faults().count_of(sim::FaultKind::wipe) > 0) {
     report(checkers::anomaly::vacuous,
-           "no server has written to {{data}}, except through a mapping, so a power loss could not "
-           "affect its files",
+           "no server has written to {{data}}, so the loss of a disk could not affect its files",
            "disk-unused");
   }
 }

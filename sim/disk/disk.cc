@@ -44,7 +44,8 @@ SimDisk::Random::Random(const RandomSource& source)
       kill(source.stream("kill")),
       eviction(source.stream("eviction")),
       power_loss(source.stream("power_loss")),
-      rot(source.stream("rot")) {}
+      rot(source.stream("rot")),
+      outside_loss(source.stream("outside_loss")) {}
 
 SimDisk::SimDisk(Kernel& kernel, const Host& host, const DiskOptions& options,
                  const DamageFilter& may_damage)
@@ -319,6 +320,7 @@ void SimDisk::power_lost(Choices& choices) {
   for (std::size_t i = 0; i < total.pages; ++i) kernel_.faults.count(FaultKind::lost_page);
   for (std::size_t i = 0; i < total.torn; ++i) kernel_.faults.count(FaultKind::torn_page);
 
+  power_lost_outside();
   names_dirty_since_ = no_deadline;
   set_read_only(false);
 }
@@ -340,6 +342,7 @@ void SimDisk::process_starts() {
 void SimDisk::wipe() {
   for (Operation& operation : operations_) operation.dead = operation.dead || operation.in_use;
   names_ = std::make_unique<Names>(*used_);
+  has_fault_of_names_ = true;
   set_read_only(false);
 }
 
@@ -350,7 +353,8 @@ bool SimDisk::rot(std::string_view path) {
   });
   if (files.empty()) return false;
 
-  Inode& inode = *files[random_.rot.below(files.size())];
+  const std::shared_ptr<Inode>& chosen = files[random_.rot.below(files.size())];
+  Inode& inode = *chosen;
   catch_up(inode);
   const std::uint64_t offset = random_.rot.below(inode.cache.size());
   const auto page = static_cast<std::uint32_t>(offset / page_bytes);
@@ -360,6 +364,7 @@ bool SimDisk::rot(std::string_view path) {
     return false;
 
   inode.flipped_bytes.push_back(offset);
+  flips_.push_back({chosen, offset, static_cast<std::uint8_t>(1U << bit)});
   kernel_.fault(FaultKind::bit_rot, host_.id, no_node, kernel_.now,
                 inode.path + " at byte " + std::to_string(offset));
   return true;
@@ -373,6 +378,7 @@ std::uint64_t SimDisk::free_bytes() const {
 bool SimDisk::begin_damage(Inode& inode, FaultKind kind) const {
   if (may_damage_ != nullptr && !may_damage_(host_.id, inode.path, kind)) return false;
   inode.is_damaged = true;
+  if (kind != FaultKind::bit_rot) inode.has_new_fault = true;
   return true;
 }
 

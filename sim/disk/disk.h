@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "runtime/disk.h"
+#include "runtime/disk_cache.h"
 #include "runtime/fiber.h"
 #include "sim/disk/disk_image.h"
 #include "sim/disk/erasure.h"
@@ -29,7 +30,7 @@ struct Host;
 /// intact.
 using DamageFilter = std::function<bool(NodeId node, std::string_view path, FaultKind kind)>;
 
-class SimDisk final : public Disk {
+class SimDisk final : public Disk, public DiskCache {
  public:
   SimDisk(Kernel& kernel, const Host& host, const DiskOptions& options,
           const DamageFilter& may_damage);
@@ -45,6 +46,13 @@ class SimDisk final : public Disk {
   Result<> sync_dir(std::string_view path, Time deadline) override;
   Result<DiskSpace> space(Time deadline) override;
   Result<std::unique_ptr<DirectoryLock>> lock() override;
+
+  // --- for the supervisor: cached_file.cc ---
+  std::unique_ptr<CachedFile> find_cached(std::string_view path) override;
+  std::unique_ptr<CachedFile> make_unnamed() override;
+  std::unique_ptr<CachedFile> make_outside() override;
+  std::vector<FlippedBit> take_flipped_bits() override;
+  bool take_fault_of_names() override;
 
   // --- for the world ---
   DiskOptions& options() { return options_; }
@@ -98,6 +106,7 @@ class SimDisk final : public Disk {
   void on_done(std::uint32_t slot);
 
  private:
+  friend class SimCachedFile;
   friend class SimFile;
   friend class SimLock;
 
@@ -132,17 +141,24 @@ class SimDisk final : public Disk {
     std::vector<Slice> pieces{};
     std::uint64_t offset = 0;
     std::uint64_t count = 0;
-    std::uint64_t version = 0;  // The newest version that a sync covers.
+    std::uint64_t end = UINT64_MAX;  // A sync covers the pages from `offset` up to here.
+    std::uint64_t version = 0;       // The newest version that a sync covers.
     Error error{};
     Slice data{};
     std::vector<DirectoryEntry> entries{};
+  };
+
+  struct Flip {
+    std::weak_ptr<Inode> file;
+    std::uint64_t offset = 0;
+    std::uint8_t mask = 0;
   };
 
   struct Random {
     explicit Random(const RandomSource& source);
     RandomStream time, stall, read_error, write_error, sync_error, sync_dir_error, metadata_error,
         lying_sync, lost_write, misdirected_write, latent_error, no_space, kill, eviction,
-        power_loss, rot;
+        power_loss, rot, outside_loss;
   };
 
   bool refused() const;
@@ -164,7 +180,9 @@ class SimDisk final : public Disk {
   void perform_sync_dir(Operation& operation);
   void commit_journal();
   void names_fail(Operation& operation, FaultKind kind);
-  void write_back(Inode& inode, std::uint64_t version);
+  void write_back(Inode& inode, std::uint64_t version, std::uint64_t begin = 0,
+                  std::uint64_t end = UINT64_MAX);
+  void power_lost_outside();
   // write_back.cc
   bool is_written_back(Time dirty_since) const;
   void catch_up(Inode& file);
@@ -194,6 +212,9 @@ class SimDisk final : public Disk {
   std::unique_ptr<Names> names_;
   /// Holds the truncated files with their versions, until the journal commits.
   std::vector<std::pair<std::weak_ptr<Inode>, std::uint64_t>> truncations_;
+  std::vector<std::weak_ptr<Inode>> outside_;  // See make_outside().
+  std::vector<Flip> flips_;                    // See take_flipped_bits().
+  bool has_fault_of_names_ = false;
   std::vector<Operation> operations_;
   std::vector<std::uint32_t> free_slots_;
   Time names_dirty_since_ = no_deadline;

@@ -65,6 +65,7 @@ void SimDisk::restore(const DiskImage& image) {
   for (const DiskImage::Entry& entry : image.entries) {
     const std::shared_ptr<Inode> inode = names_->create(entry.path, !entry.content).value();
     if (entry.content && !entry.content->empty()) write_durably(inode->cache, *entry.content);
+    inode->has_new_fault = true;
   }
   names_->settle_all();
 }

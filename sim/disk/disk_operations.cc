@@ -158,8 +158,10 @@ void SimDisk::perform_sync(Operation& operation) {
   const bool ordered = inode.path.find(failing_sync_) != std::string::npos;
   if (ordered || fails(options_.sync_error, random_.sync_error)) {
     if (ordered) failing_sync_ = nothing;
-    for (const std::uint32_t page : inode.cache.dirty_pages(operation.version))
+    for (const std::uint32_t page :
+         inode.cache.dirty_pages(operation.version, operation.offset, operation.end))
       inode.cache.lose_page(page, operation.version);
+    inode.has_new_fault = true;
     ++inode.failed_syncs;
     return fail(operation, Errc::io_error, FaultKind::sync_error, inode.path);
   }
@@ -172,16 +174,18 @@ void SimDisk::perform_sync(Operation& operation) {
   if (fails(options_.lying_sync, random_.lying_sync) &&
       begin_damage(inode, FaultKind::lying_sync)) {
     kernel_.fault(FaultKind::lying_sync, host_.id, no_node, kernel_.now, inode.path);
+    has_fault_of_names_ = true;
     return;
   }
 
-  write_back(inode, operation.version);
+  write_back(inode, operation.version, operation.offset, operation.end);
   if (options_.has_journal) commit_journal();
 }
 
-void SimDisk::write_back(Inode& inode, std::uint64_t version) {
+void SimDisk::write_back(Inode& inode, std::uint64_t version, std::uint64_t begin,
+                         std::uint64_t end) {
   PageCache& cache = inode.cache;
-  for (const std::uint32_t page : cache.dirty_pages(version)) {
+  for (const std::uint32_t page : cache.dirty_pages(version, begin, end)) {
     const auto where = [&] { return inode.path + " page " + std::to_string(page); };
     if (fails(options_.lost_write, random_.lost_write) &&
         begin_damage(inode, FaultKind::lost_write)) {
@@ -209,7 +213,8 @@ void SimDisk::write_back(Inode& inode, std::uint64_t version) {
     }
   }
 
-  if (version == cache.version()) inode.dirty_since = no_deadline;
+  const bool is_whole = end == UINT64_MAX || cache.dirty_pages(version).empty();
+  if (is_whole && version == cache.version()) inode.dirty_since = no_deadline;
   cache.settle_size(version);
   cache.sweep();
 }
@@ -245,7 +250,10 @@ void SimDisk::perform_names(Operation& operation) {
   Result<> done;
   switch (operation.kind) {
     case Kind::rename: done = perform_rename(operation); break;
-    case Kind::link: done = names_->link(operation.path, operation.other_path); break;
+    case Kind::link:
+      done = operation.inode ? names_->link(operation.inode, operation.other_path)
+                             : names_->link(operation.path, operation.other_path);
+      break;
     case Kind::remove: done = names_->remove(operation.path, false); break;
     case Kind::remove_directory: done = names_->remove(operation.path, true); break;
     default:

@@ -86,11 +86,15 @@ Result<> Names::link(std::string_view from, std::string_view to) {
   const std::shared_ptr<Inode> inode = TRY(find(from));
   if (inode->is_directory)
     return Error(Errc::invalid_argument, std::string(from) + " is a directory");
+  return link(inode, to);
+}
+
+Result<> Names::link(const std::shared_ptr<Inode>& file, std::string_view to) {
   const Location target = TRY(location_of(to));
   if (target.directory->entries.contains(target.name))
     return Error(Errc::already_exists, std::string(to));
 
-  change({Edit{target.directory, target.name, inode}});
+  change({Edit{target.directory, target.name, file}});
   return {};
 }
 

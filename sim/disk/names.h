@@ -47,6 +47,7 @@ struct Inode {
   // See FileState.
   bool is_damaged = false;
   std::vector<std::uint64_t> flipped_bytes;
+  bool has_new_fault = false;  // See CachedFile::take_fault().
 };
 
 class Names {
@@ -61,6 +62,10 @@ class Names {
   Result<std::shared_ptr<Inode>> create(std::string_view path, bool directory);
   Result<> rename(std::string_view from, std::string_view to);
   Result<> link(std::string_view from, std::string_view to);
+  Result<> link(const std::shared_ptr<Inode>& file, std::string_view to);
+  std::shared_ptr<Inode> create_unnamed() {
+    return std::make_shared<Inode>(next_inode_++, false, "", used_);
+  }
   Result<> remove(std::string_view path, bool directory);
 
   /// Returns the number of the newest change.

@@ -162,6 +162,27 @@ std::vector<std::uint32_t> PageCache::dirty_pages(std::uint64_t version) const {
   return pages;
 }
 
+std::vector<std::uint32_t> PageCache::dirty_pages(std::uint64_t version, std::uint64_t begin,
+                                                  std::uint64_t end) const {
+  const auto changes_size = [&](const Undo& undo) {
+    return std::ranges::binary_search(size_changes_, undo.version, {}, &SizeChange::version);
+  };
+  std::vector<std::uint32_t> pages = dirty_pages(version);
+  std::erase_if(pages, [&](std::uint32_t index) {
+    const std::uint64_t start = std::uint64_t{index} * page_bytes;
+    const bool is_in_range = start < end && begin < start + page_bytes;
+    return !is_in_range && std::ranges::none_of(pages_[index].undo, changes_size);
+  });
+  return pages;
+}
+
+std::uint64_t PageCache::next_content(std::uint64_t offset) const {
+  for (std::uint64_t index = offset / page_bytes; index < pages_.size(); ++index) {
+    if (!pages_[index].content.empty()) return index * page_bytes;
+  }
+  return UINT64_MAX;
+}
+
 void PageCache::settle_page(std::uint32_t index, std::uint64_t version) {
   Page& page = pages_[index];
   const auto newer = std::find_if(page.undo.begin(), page.undo.end(),

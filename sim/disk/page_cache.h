@@ -39,10 +39,16 @@ class PageCache {
   /// Writes at most `limit` bytes of `pieces` as a single change.
   void write(std::uint64_t offset, std::span<const Slice> pieces, std::uint64_t limit);
   void truncate(std::uint64_t size);
+  /// See CachedFile::next_content().
+  std::uint64_t next_content(std::uint64_t offset) const;
 
   // --- what a sync that was issued at `version` does ---
   /// Returns the pages that the sync has to write, in order.
   std::vector<std::uint32_t> dirty_pages(std::uint64_t version) const;
+  /// The same for a sync of the bytes from `begin` up to `end`. It makes the length durable too, so
+  /// it also writes the pages of appends and truncations.
+  std::vector<std::uint32_t> dirty_pages(std::uint64_t version, std::uint64_t begin,
+                                         std::uint64_t end) const;
   /// Records that the page has reached the disk.
   void settle_page(std::uint32_t page, std::uint64_t version);
   void settle_size(std::uint64_t version);
@@ -58,6 +64,7 @@ class PageCache {
   // --- what a power loss would leave: see FileState ---
   std::uint64_t durable_prefix() const;
   bool has_durable_size() const { return size_changes_.empty(); }
+  bool has_unsettled_pages() const { return !unsettled_.empty(); }
   bool may_regrow() const;
   /// Returns the content without any change that is not durable.
   Slice read_durable() const;

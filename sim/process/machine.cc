@@ -85,11 +85,7 @@ class SupervisedMachine final : public Machine, private Inspector {
     return container_->set_resolvable(resolvable);
   }
 
-  MachineNotes notes() const override {
-    MachineNotes notes = container_->notes;
-    notes.mapped_files = container_->mapped_files.size();
-    return notes;
-  }
+  MachineNotes notes() const override { return container_->notes; }
 
   Inspector* inspector() override { return this; }
 

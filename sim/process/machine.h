@@ -105,9 +105,10 @@ struct MetDiskFault {
   };
 
   Kind kind = Kind::error;
-  std::string path;  // It is relative to the data directory, which itself is "".
-  int error = 0;     // EIO, ENOSPC or EROFS.
-  Time last{};       // When the process last met it, on the node's monotonic clock.
+  std::string path;        // It is relative to the data directory, which itself is "".
+  int error = 0;           // EIO, ENOSPC or EROFS.
+  Time last{};             // When the process last met it, on the node's monotonic clock.
+  bool is_mapped = false;  // The damaged bytes are mapped, so it can read them at any time.
 };
 
 /// The supervisor's observations, accumulated over all starts of the program.
@@ -115,14 +116,11 @@ struct MachineNotes {
   std::uint64_t written_bytes = 0;  // The number of bytes written to the data directory.
   /// How often a power loss has changed a file outside the data directory.
   std::uint64_t outside_losses = 0;
-  /// Counts the files of the data directory that were mapped for writing. No fault reaches their
-  /// content.
-  std::uint64_t mapped_files = 0;
   std::set<std::string> refused_calls{};  // These system calls are not simulated, and have failed.
   /// The names that the program failed to resolve, and the unknown addresses that it tried to
   /// connect to.
   std::set<std::string> unknown_hosts{};
-  /// The most recent damage to the data directory that was found at a start of the program, such as
+  /// The most recent damage to its files that was found at a start of the program, such as
   /// "log/1 had 512 bytes instead of 700".
   std::vector<std::string> damage{};
   /// What the running or the last process has met, once for each kind, path and error. Each run()

@@ -60,6 +60,8 @@ void Supervisor::take_line(Output output, std::string_view line) {
 Supervisor::~Supervisor() noexcept(false) {
   if (file_watcher_ != nullptr) container_.is_at_file_change = false;
   handlers_.processes.kill_all();
+  // The disk decides only afterwards what survives a power loss.
+  handlers_.data.collect_all();
 }
 
 // The fibers for sockets and syncs are stopped here, because the destructor must not suspend.
@@ -133,6 +135,7 @@ Result<Exit> Supervisor::run_to_end(const Command* other, FileWatcher* file_watc
     handlers_.processes.signal_next_handler(/*do_all_wait=*/false);
     wake_threads(may_files_be_ready);
     if (Thread* thread = scheduler_.choose_thread()) {
+      handlers_.data.before_turn();
       run_turn(*thread);
       may_files_be_ready = true;
       if (outside_end_ && outside_end_.is_ready(POLLIN)) on_outside_data_();

@@ -141,9 +141,16 @@ class Servers(InFolder):
         self.assertIn("no client has printed", self.journal(1, *silent))
 
     @pytest.mark.ci
+    def test_a_power_loss_reaches_a_store_outside_the_data_directory(self):
+        elsewhere = [*SERVER[:2], "/tmp"]
+        self.assertIn("lost-element", self.journal(1, *command(0, elsewhere)))
+        self.journal(0, *command(0, [*elsewhere, "--sync"]))
+
+    @pytest.mark.ci
     def test_a_run_that_could_not_see_a_loss_is_not_valid(self):
         elsewhere = command(0, [*SERVER[:2], "/tmp"])
-        self.assertIn("no server has written to {{data}}", self.journal(1, *elsewhere))
+        emptied = "--set", "chaos={}", "--set", 'fault=[{ at = "1s", kind = "start_empty" }]'
+        self.assertIn("no server has written to {{data}}", self.journal(1, *elsewhere, *emptied))
         self.assertIn("final program reader-0", self.journal(1, *SYNCING, *command(2, ["true"])))
         damaged = command(1, ["echo", '{"type": "ok", "f": "read",}'])
         self.assertIn("expected one JSON object", self.journal(1, *SYNCING, *damaged))

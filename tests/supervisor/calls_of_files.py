@@ -112,6 +112,58 @@ def a_mapping_becomes_writable():
 
 
 @test
+def a_mapping_grows_and_is_synced():
+    file = os.open("a", os.O_CREAT | os.O_RDWR)
+    os.ftruncate(file, 3 * mmap.PAGESIZE)
+    access, may_move, synchronous = mmap.PROT_READ | mmap.PROT_WRITE, 1, 4
+    begin = call("mmap", 0, 1, access, mmap.MAP_SHARED, file, exact=False)
+    begin = call("mremap", begin, 1, 3 * mmap.PAGESIZE, may_move, exact=False)
+    ctypes.memmove(begin + 2 * mmap.PAGESIZE, b"new", 3)
+    os.pwrite(file, b"!", 2 * mmap.PAGESIZE + 3)
+    raw("munmap", begin + mmap.PAGESIZE, 1)
+    for offset, size in (0, 1), (1, 1), (0, 0), (0, 3 * mmap.PAGESIZE):
+        call("msync", begin + offset, size, synchronous)
+    see(os.pread(file, 5, 2 * mmap.PAGESIZE), ctypes.string_at(begin + 2 * mmap.PAGESIZE, 5))
+
+
+@test
+def a_file_system_tells_its_space():
+    call("statfs", b".", memory(120))
+    call("statfs", b"missing", memory(120))
+    call("fstatfs", os.open(".", os.O_RDONLY), 0)
+
+
+@test
+def a_file_without_a_name_gets_one():
+    follow = 0x400  # AT_SYMLINK_FOLLOW
+    for name, flags in (b"a", 0), (b"a", 0), (b"b", os.O_EXCL):
+        file = os.open(".", os.O_TMPFILE | os.O_RDWR | flags)
+        os.write(file, b"before")
+        call("fsync", file)
+        os.write(file, b" and")
+        for given in 0, follow:
+            call("linkat", HERE, b"/proc/self/fd/%d" % file, HERE, name, given)
+        os.write(file, b" after")
+    call("linkat", HERE, b"/proc/self/fd/%d" % os.open("a", os.O_RDONLY), HERE, b"c", follow)
+    see_directory()
+
+
+@test
+def bytes_are_copied_between_files():
+    Path("a").write_text("abcdef")
+    source, target = os.open("a", os.O_RDWR), os.open("b", os.O_CREAT | os.O_WRONLY)
+    position = memory("q", 4)
+    call("copy_file_range", source, 0, target, 0, 2)
+    call("copy_file_range", source, position, target, memory("q", 3), 9)
+    call("copy_file_range", source, position, target, 0, 9)
+    call("copy_file_range", source, 0, source, memory("q", 3), 2)
+    call("copy_file_range", target, 0, source, 0, 1)
+    call("sendfile", target, source, 0, 1)
+    see(position.raw, os.lseek(source, 0, os.SEEK_CUR), os.lseek(target, 0, os.SEEK_CUR))
+    see_directory()
+
+
+@test
 def either_end_of_a_named_pipe_waits_for_the_other():
     for name in b"a", b"b":
         call("mknodat", HERE, name, stat.S_IFIFO | 0o600)

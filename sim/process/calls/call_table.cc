@@ -70,10 +70,10 @@ class TableBuilder {
 
 void add_native_calls(TableBuilder& table) {
   table.because("They change only the program's own memory.");
-  table.native({SYS_brk, SYS_munmap, SYS_mremap, SYS_madvise, SYS_mincore, SYS_msync, SYS_mlock,
-                SYS_mlock2, SYS_munlock, SYS_mlockall, SYS_munlockall, SYS_membarrier,
-                SYS_memfd_create, SYS_get_mempolicy, SYS_set_mempolicy, SYS_mbind,
-                SYS_remap_file_pages, SYS_process_vm_readv, SYS_process_vm_writev});
+  table.native({SYS_brk, SYS_munmap, SYS_madvise, SYS_mincore, SYS_mlock, SYS_mlock2, SYS_munlock,
+                SYS_mlockall, SYS_munlockall, SYS_membarrier, SYS_memfd_create, SYS_get_mempolicy,
+                SYS_set_mempolicy, SYS_mbind, SYS_remap_file_pages, SYS_process_vm_readv,
+                SYS_process_vm_writev});
 
   table.because("They make, change or close descriptors, and do not wait.");
   table.native({SYS_close, SYS_close_range, SYS_dup, SYS_dup3, SYS_pipe2, SYS_lseek, SYS_eventfd2,
@@ -82,12 +82,12 @@ void add_native_calls(TableBuilder& table) {
 
   table.because(
       "They read directories or deal with attributes, which the simulated disk does not have.");
-  table.native({SYS_fstat,      SYS_newfstatat,  SYS_statx,        SYS_statfs,      SYS_fstatfs,
-                SYS_faccessat,  SYS_faccessat2,  SYS_readlinkat,   SYS_getdents64,  SYS_getcwd,
-                SYS_chdir,      SYS_fchdir,      SYS_fchmod,       SYS_fchmodat,    SYS_fchown,
-                SYS_fchownat,   SYS_umask,       SYS_getxattr,     SYS_lgetxattr,   SYS_fgetxattr,
-                SYS_setxattr,   SYS_lsetxattr,   SYS_fsetxattr,    SYS_listxattr,   SYS_llistxattr,
-                SYS_flistxattr, SYS_removexattr, SYS_lremovexattr, SYS_fremovexattr});
+  table.native({SYS_fstat,        SYS_newfstatat,  SYS_statx,      SYS_faccessat,  SYS_faccessat2,
+                SYS_readlinkat,   SYS_getdents64,  SYS_getcwd,     SYS_chdir,      SYS_fchdir,
+                SYS_fchmod,       SYS_fchmodat,    SYS_fchown,     SYS_fchownat,   SYS_umask,
+                SYS_getxattr,     SYS_lgetxattr,   SYS_fgetxattr,  SYS_setxattr,   SYS_lsetxattr,
+                SYS_fsetxattr,    SYS_listxattr,   SYS_llistxattr, SYS_flistxattr, SYS_removexattr,
+                SYS_lremovexattr, SYS_fremovexattr});
 
   table.because("They are hints, and make nothing durable.");
   table.native({SYS_fadvise64, SYS_readahead, SYS_sync_file_range, SYS_ioprio_get, SYS_ioprio_set});
@@ -255,13 +255,16 @@ void add_calls_of_files(TableBuilder& table) {
   table.handle(SYS_ftruncate, serve<&FileNames::ftruncate>);
   table.handle(SYS_fallocate, serve<&FileNames::fallocate>);
 
-  table.because("They sync the simulated disk, or let the program write past it.");
+  table.because("They sync the simulated disk, map its files, or tell its free space.");
   table.handle(SYS_fsync, serve<&DataDirectory::fsync>);
   table.handle(SYS_fdatasync, serve<&DataDirectory::fsync>);
   table.handle(SYS_sync, serve<&DataDirectory::sync>);
   table.handle(SYS_syncfs, serve<&DataDirectory::syncfs>);
-  table.handle_with_disk(SYS_mmap, serve<&DataDirectory::mmap>,
-                         {{3, MAP_SHARED | MAP_ANONYMOUS, MAP_SHARED}});
+  table.handle_with_disk(SYS_statfs, serve<&DataDirectory::statfs>);
+  table.handle_with_disk(SYS_fstatfs, serve<&DataDirectory::fstatfs>);
+  table.handle_with_disk(SYS_mmap, serve<&DataDirectory::mmap>, {{3, MAP_ANONYMOUS, 0}});
+  table.handle_with_disk(SYS_mremap, serve<&DataDirectory::mremap>);
+  table.handle_with_disk(SYS_msync, serve<&DataDirectory::msync>, {{2, MS_SYNC, MS_SYNC}});
   table.handle_with_disk(SYS_mprotect, serve<&DataDirectory::mprotect>,
                          {{2, PROT_WRITE, PROT_WRITE}});
 }

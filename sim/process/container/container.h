@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/process/files/stored_files.h"
 #include "sim/process/machine.h"
 #include "sim/process/terminal.h"
 #include "sim/process/tracing/tracer_settings.h"
@@ -85,12 +86,7 @@ class Container {
   std::optional<Output> output_of(dev_t device) const;
   std::string path_of(Output output) const;
 
-  /// The inodes of files in the data directory that the program may have written through a mapping,
-  /// in any of its starts.
-  std::set<ino_t> mapped_files;
-  /// The mapped files that the last process renamed or removed, keyed by their former path on the
-  /// simulated disk.
-  std::map<std::string, Descriptor> former_mapped_files;
+  StoredFiles stored;
   UnfinishedChange unfinished_change;
   /// See note_change(). Only a machine with a `start_seed` has them.
   std::set<std::string> changed_paths;

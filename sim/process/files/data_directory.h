@@ -3,7 +3,8 @@
 // The kernel keeps a copy of the directory in memory, so that opening, listing, locking and mapping
 // files need no emulation. A call that changes a file or a name goes to the simulated disk first,
 // and fails on a disk error. Reads and syncs go only to the simulated disk. Each time the program
-// starts, the copy is rebuilt from the simulated disk.
+// starts, the copy is rebuilt from the simulated disk. Stores through a mapping go the other way
+// (data_directory_mappings.cc).
 //
 // A sync blocks only its own thread. Any other call holds up the whole program for as long as the
 // disk takes.
@@ -11,13 +12,20 @@
 #pragma once
 
 #include <functional>
+#include <list>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
+#include "runtime/disk_cache.h"
 #include "runtime/env.h"
 #include "runtime/sync.h"
+#include "sim/process/files/byte_ranges.h"
+#include "sim/process/files/met_faults.h"
+#include "sim/process/files/outside_files.h"
 #include "sim/process/files/paths.h"
 #include "sim/process/scheduler.h"
 
@@ -39,23 +47,51 @@ class DataDirectory {
   }
 
   bool holds(const struct stat& file) const { return device_ == file.st_dev && file.st_nlink > 0; }
+  OutsideFiles& outside() { return outside_; }
 
   // --- data_directory.cc: contents ---
 
   Outcome fsync(Thread& thread, int file);
   Outcome sync(Thread& thread);
   Outcome syncfs(Thread& thread, int file);
-  Outcome mmap(Thread& thread, Address hint, std::size_t size, int protection, int flags, int file);
-  Outcome mprotect(Thread& thread, Address address, std::size_t size);
+  Outcome statfs(Thread& thread, Address path, Address result);
+  Outcome fstatfs(Thread& thread, int file, Address result);
 
   /// Without `position`, these two functions use the file's current offset.
   /// Requires: `file` is a regular file for which holds() is true.
   Outcome read(Thread& thread, const Descriptor& file, std::span<const Region> regions,
                std::optional<off_t> position);
-  Outcome write(const Descriptor& file, std::string bytes, std::optional<off_t> position);
+  /// `origin` is the program's memory that `bytes` come from, if any.
+  Outcome write(const Descriptor& file, std::string bytes, std::optional<off_t> position,
+                std::span<const Region> origin);
+  /// Reads without moving the file's offset. Returns: the count, or -errno.
+  long read_at(const Descriptor& file, std::uint64_t offset, std::size_t size, Slice& bytes);
   /// Resizes the file on the simulated disk, but not the kernel's copy. Does nothing for files
   /// outside the data directory. Returns: 0 or -errno.
   long resize(Thread& thread, const Descriptor& file, std::uint64_t size, bool takes_space);
+
+  // These take any file, also one outside the data directory.
+  void after_open(const Descriptor& file);
+  /// Call it before the kernel writes to a file for which holds() is false. Returns: 0 or -errno.
+  long before_native_write(const Descriptor& file);
+  void after_resize(const Descriptor& file);
+  /// Call it before the kernel sends bytes of the file. Returns: how many it may send, or -errno.
+  long before_sending(const Descriptor& file, std::uint64_t offset, std::size_t size);
+  void after_sending(const Descriptor& file, std::uint64_t offset, long count);
+
+  // --- data_directory_mappings.cc ---
+
+  Outcome mmap(Thread& thread, Address hint, std::size_t size, int protection, int flags, int file,
+               off_t offset);
+  Outcome mprotect(Thread& thread, Address address, std::size_t size);
+  Outcome mremap(Thread& thread, Address address, std::size_t old_size, std::size_t size);
+  Outcome msync(Thread& thread, Address address, std::size_t size);
+
+  // These two do not suspend.
+  /// Call it before a thread runs.
+  void before_turn();
+  /// Gives the simulated disk all that the program has stored through mappings.
+  void collect_all();
 
   // --- data_directory_names.cc ---
   // Each function carries out the thread's call. For a name in the data directory, it changes the
@@ -63,6 +99,8 @@ class DataDirectory {
 
   long create(Thread& thread, const FileName& name, mode_t type);
   long link(Thread& thread, const FileName& from, const FileName& to);
+  /// The same for an open file, which may come from O_TMPFILE.
+  long link(Thread& thread, const Descriptor& file, const FileName& to);
   long remove(Thread& thread, const FileName& name, bool is_directory);
   long rename(Thread& thread, const FileName& from, const FileName& to, unsigned flags);
 
@@ -70,22 +108,65 @@ class DataDirectory {
   static constexpr std::size_t transfer_bytes_max = 64 << 20;
 
  private:
+  /// A file that this start has mapped, or a file from O_TMPFILE that it has synced.
+  struct FollowedFile {
+    ino_t inode = 0;
+    std::string path;  // The file may have been renamed since.
+    Descriptor copy;
+    std::shared_ptr<CachedFile> cached;  // The fiber of a sync shares it.
+    bool is_unnamed = false;
+    ByteRanges mapped{};
+    bool may_become_writable = false;  // A shared mapping was made from a writable descriptor.
+    bool is_writable = false;          // Only such a file has to be compared.
+  };
+  struct SyncedRange {
+    std::shared_ptr<CachedFile> file;
+    std::string path;
+    std::uint64_t begin = 0;
+    std::uint64_t end = 0;
+  };
+  /// The state of one restore().
+  struct Restoration {
+    bool has_fault_of_names = false;
+    std::map<std::uint64_t, std::string> first_paths{};  // The key is CachedFile::id().
+    std::set<ino_t> copies{};
+  };
+
   /// The path on the simulated disk; nothing if the file is not there.
   std::optional<std::string> path_of(const Descriptor& file) const;
   std::optional<std::string> path_of(const FileName& name) const;
+  /// Returns whether the file was opened here with O_TMPFILE, and has not been linked.
+  bool is_unnamed(const Descriptor& file) const;
   Outcome sync_file(const std::string& path, long result);
-  Outcome start_sync(std::function<Result<>()> sync, long result);
+  Outcome start_sync(std::function<Result<>()> sync, std::string path, long result);
+  Outcome sync_data();
   Result<> sync_tree(const std::string& path);
-  void keep_mapped_content(const FileName& name, const std::string& path);
+  Outcome tell_space(Thread& thread, const Descriptor& file, Address result);
+
+  // data_directory_mappings.cc
+  /// Both return nullptr for a file that is not on the simulated disk.
+  FollowedFile* follow(const Descriptor& file);
+  FollowedFile* followed(dev_t device, ino_t inode);
+  void note_mapping(FollowedFile& file, std::uint64_t begin, std::uint64_t end);
+  Outcome sync_ranges(std::vector<SyncedRange> ranges, long result);
+  Duration age_of_stores() const;
+  void collect(FollowedFile& file, std::uint64_t begin, std::uint64_t end);
+  void collect(const struct stat& file, std::uint64_t begin = 0, std::uint64_t end = UINT64_MAX);
+  /// `file` is the status from before the removal of a name.
+  void forget_removed(const struct stat& file);
+  void show_flipped_bits();
+  void show(const FlippedBit& bit);
+
+  // data_directory_names.cc
   long after_change(Thread& thread, const Result<>& changed, const std::string& path,
                     bool is_to_exist);
   long finish_change(Thread& thread);
-  long fail_change(const Error& error);
+  long fail_change(const Error& error, const std::string& path);
 
   // data_directory_restore.cc
-  Result<> restore_directory(const std::string& path);
-  Result<> restore_file(const std::string& path);
-  Result<bool> copy_content(File& file, std::uint64_t size, const Descriptor& copy);
+  Result<> restore_directory(const std::string& path, Restoration& restoration);
+  Result<> restore_file(const std::string& path, Restoration& restoration);
+  bool restore_link(const std::string& path, std::uint64_t id, Restoration& restoration);
   void adopt(const std::string& path) const;
 
   // These members never change.
@@ -94,19 +175,20 @@ class DataDirectory {
   Scheduler& scheduler_;
   Condition& changed_;
   const std::string copy_;  // This process reaches the kernel's copy by this path.
-  std::optional<dev_t> device_;
+  const std::optional<dev_t> device_;
+  DiskCache* const cache_;  // It is null if `device_` is not set.
   // These members change, and exist only in memory.
+  MetFaults met_;
+  OutsideFiles outside_;
   /// The next write to each of these files fails, because the previous write was cut short.
-  std::map<ino_t, long> errors_due_;
-  /// The address ranges of read-only file mappings, in any process. mprotect() could make them
-  /// writable.
-  std::set<std::pair<Address, Address>> read_only_mappings_;
-  Time retries_end_;  // A failed read is retried until this time.
+  std::map<ino_t, Error> errors_due_;
+  std::list<FollowedFile> followed_;  // The order is that of the first use, in each run.
+  /// Where any process has mapped such a file. So most calls need not read /proc.
+  ByteRanges mapped_addresses_;
+  std::optional<Time> uncollected_since_;  // The first turn after the last periodic collection.
   TaskGroup syncs_;
 };
 
-/// Converts an error of the simulated disk to -errno.
-long failed_call(const Error& error);
 /// Asks the kernel whether the thread may change the file or directory. The simulated disk knows no
 /// owners.
 bool may_write(Thread& thread, const Descriptor& file);

@@ -9,12 +9,6 @@
 namespace faultline::sim::process {
 namespace {
 
-// Returns whether a disk fault caused the error. The kernel detects all other errors itself, and
-// reports the correct errno.
-bool is_disk_fault(const Error& error) {
-  return error == Errc::io_error || error == Errc::no_space || error == Errc::read_only;
-}
-
 bool is_on_disk(mode_t mode) { return S_ISREG(mode) || S_ISDIR(mode); }
 
 bool has_entries(const FileName& name) {
@@ -30,15 +24,6 @@ std::optional<std::string> DataDirectory::path_of(const FileName& name) const {
   return directory ? std::optional(path_below(*directory, name.name)) : std::nullopt;
 }
 
-// Keeps a mapped file open before its name is removed. A power loss may bring the name back, and
-// only the kernel's copy has the data written through the mapping.
-void DataDirectory::keep_mapped_content(const FileName& name, const std::string& path) {
-  container_.former_mapped_files.erase(path);
-  if (!container_.mapped_files.contains(name.status().st_ino)) return;
-  container_.former_mapped_files[path] =
-      Descriptor(::openat(name.directory.number(), name.name.c_str(), O_PATH | O_CLOEXEC));
-}
-
 long DataDirectory::create(Thread& thread, const FileName& name, mode_t type) {
   const std::optional<std::string> path = path_of(name);
   const bool is_new = path && is_on_disk(type) && name.suits(type) && name.status().st_nlink == 0;
@@ -49,7 +34,8 @@ long DataDirectory::create(Thread& thread, const FileName& name, mode_t type) {
 
   // If the file was created despite an error, the next attempt finds an empty file.
   const Result<std::unique_ptr<File>> made = env_.disk.open(*path, OpenMode::create, no_deadline);
-  return !made && is_disk_fault(made.error()) ? fail_change(made.error()) : finish_change(thread);
+  return !made && is_disk_fault(made.error()) ? fail_change(made.error(), *path)
+                                              : finish_change(thread);
 }
 
 long DataDirectory::link(Thread& thread, const FileName& from, const FileName& to) {
@@ -58,12 +44,37 @@ long DataDirectory::link(Thread& thread, const FileName& from, const FileName& t
   if (!target || to.status().st_nlink > 0 || !may_write(thread, to.directory))
     return thread.tracee.carry_out();
 
-  // An O_TMPFILE file, which is linked through /proc, does not exist on the simulated disk.
-  if (!source) return -EXDEV;
-  if (from.ends_with_slash || to.ends_with_slash) return thread.tracee.carry_out();
+  if (!source || from.ends_with_slash || to.ends_with_slash) return thread.tracee.carry_out();
   if (S_ISLNK(from.status().st_mode)) return -EPERM;
   container_.unfinished_change = {.paths = {*target}};
   return after_change(thread, env_.disk.link(*source, *target, no_deadline), *target, true);
+}
+
+// The kernel goes first, because it has many reasons to refuse such a link.
+long DataDirectory::link(Thread& thread, const Descriptor& file, const FileName& to) {
+  const std::optional<std::string> target = path_of(to);
+  const std::optional<std::string> source = path_of(file);
+  if (!target || (!source && !is_unnamed(file))) return thread.tracee.carry_out();
+  FollowedFile* unnamed = source ? nullptr : follow(file);
+  if (!source && unnamed == nullptr) return -EMFILE;
+  if (const long error = thread.tracee.carry_out()) return error;
+
+  container_.unfinished_change = {.paths = {*target}};
+  if (unnamed != nullptr) collect(*unnamed, 0, UINT64_MAX);
+  const Result<> linked =
+      source ? env_.disk.link(*source, *target, no_deadline) : unnamed->cached->link(*target);
+  if (!linked) {
+    ::unlinkat(to.directory.number(), to.name.c_str(), 0);
+    return fail_change(linked.error(), *target);
+  }
+
+  container_.unfinished_change = {};
+  if (unnamed == nullptr) return 0;
+  unnamed->is_unnamed = false;
+  unnamed->path = *target;
+  followed_.remove_if(
+      [&](const FollowedFile& one) { return &one == unnamed && one.mapped.empty(); });
+  return 0;
 }
 
 long DataDirectory::remove(Thread& thread, const FileName& name, bool is_directory) {
@@ -72,17 +83,23 @@ long DataDirectory::remove(Thread& thread, const FileName& name, bool is_directo
                             name.suits(name.status().st_mode) && !has_entries(name);
   if (!is_removable || !may_write(thread, name.directory)) return thread.tracee.carry_out();
 
-  keep_mapped_content(name, *path);
+  // A power loss may bring the name back.
+  const struct stat status = name.status();
+  collect(status);
   container_.unfinished_change = {.paths = {*path}};
   const Result<> removed = is_directory ? env_.disk.remove_directory(*path, no_deadline)
                                         : env_.disk.remove(*path, no_deadline);
-  return after_change(thread, removed, *path, false);
+  const long result = after_change(thread, removed, *path, false);
+  forget_removed(status);
+  return result;
 }
 
 long DataDirectory::rename(Thread& thread, const FileName& from, const FileName& to,
                            unsigned flags) {
   const std::optional<std::string> source = path_of(from);
   const std::optional<std::string> target = path_of(to);
+  // As on ext4, a file that replaces another one is written back first.
+  if (!target && device_ && S_ISREG(to.status().st_mode)) outside_.sync(from.open());
   if (!source || !target || *source == *target || from.status().st_nlink == 0)
     return thread.tracee.carry_out();
   if (!from.suits(from.status().st_mode) || !to.suits(from.status().st_mode)) return -ENOTDIR;
@@ -97,9 +114,14 @@ long DataDirectory::rename(Thread& thread, const FileName& from, const FileName&
     return thread.tracee.carry_out();
 
   if (!is_on_disk(from.status().st_mode)) return remove(thread, to, false);
-  keep_mapped_content(from, *source);
+  const struct stat replaced = to.status();
+  collect(from.status());
+  collect(replaced);
   container_.unfinished_change = {.paths = {*source, *target}};
-  return after_change(thread, env_.disk.rename(*source, *target, no_deadline), *source, false);
+  const long result =
+      after_change(thread, env_.disk.rename(*source, *target, no_deadline), *source, false);
+  forget_removed(replaced);
+  return result;
 }
 
 // A failed change may still have taken effect on the simulated disk. In that case the kernel must
@@ -113,7 +135,7 @@ long DataDirectory::after_change(Thread& thread, const Result<>& changed, const 
   const std::string name = std::filesystem::path(path).filename();
   if (entries && (std::ranges::count(*entries, name, &DirectoryEntry::name) > 0) == is_to_exist)
     finish_change(thread);
-  return fail_change(changed.error());
+  return fail_change(changed.error(), path);
 }
 
 // Makes the change in the kernel's copy. That fails if the process has ended meanwhile.
@@ -124,9 +146,9 @@ long DataDirectory::finish_change(Thread& thread) {
 }
 
 // After a fault of the disk, whatever the call has left there is damage.
-long DataDirectory::fail_change(const Error& error) {
+long DataDirectory::fail_change(const Error& error, const std::string& path) {
   if (is_disk_fault(error)) container_.unfinished_change = {};
-  return failed_call(error);
+  return met_.fail(error, path);
 }
 
 }  // namespace faultline::sim::process

@@ -7,32 +7,12 @@
 #include <filesystem>
 
 #include "sim/process/files/data_directory.h"
+#include "sim/process/files/file_copy.h"
 
 namespace faultline::sim::process {
 namespace {
 
-constexpr std::size_t restored_bytes = 64 << 10;  // The number of bytes that are copied at a time.
-constexpr std::size_t page_bytes = 4096;
 constexpr Duration retry_pause = 100ms;
-constexpr Duration retries_timeout = 2s;
-
-// Writes `bytes` at `offset`, and returns whether this changed a byte that `change` does not write.
-Result<bool> overwrite(const Descriptor& file, std::uint64_t offset, std::string_view bytes,
-                       const UnfinishedChange& change) {
-  std::string old(bytes.size(), '\0');
-  if (::pread(file.number(), old.data(), old.size(), static_cast<off_t>(offset)) >= 0 &&
-      old == bytes)
-    return false;
-  if (::pwrite(file.number(), bytes.data(), bytes.size(), static_cast<off_t>(offset)) !=
-      std::ssize(bytes))
-    return Error(Errc::io_error, "the program's files do not fit into memory");
-  if (change.file != file.status().st_ino) return true;
-
-  for (std::size_t at = 0; at < bytes.size(); ++at)
-    if (old[at] != bytes[at] && (offset + at < change.begin || offset + at >= change.end))
-      return true;
-  return false;
-}
 
 bool explains_path(const UnfinishedChange& change, const std::string& path) {
   return std::ranges::any_of(change.paths, [&](const std::string& changed) {
@@ -48,16 +28,22 @@ bool explains_size(const UnfinishedChange& change, ino_t file, std::uint64_t siz
 
 Result<> DataDirectory::restore() {
   if (!device_) return {};
-  retries_end_ = env_.clock.now() + retries_timeout;
+  container_.notes.met_disk_faults.clear();
 
   // A server that cannot start is restarted repeatedly, so the last damage report is kept until
   // there is new damage.
   std::vector<std::string> earlier = std::exchange(container_.notes.damage, {});
-  TRY(restore_directory(""));
-  container_.former_mapped_files.clear();
+  Restoration restoration{.has_fault_of_names = cache_->take_fault_of_names()};
+  TRY(restore_directory("", restoration));
+  TRY(outside_.restore());
   container_.unfinished_change = {};
-  if (container_.notes.damage.empty() || container_.notes.written_bytes == 0)
-    container_.notes.damage = std::move(earlier);
+  const bool has_written = container_.notes.written_bytes + container_.notes.outside_losses > 0;
+  if (container_.notes.damage.empty() || !has_written) container_.notes.damage = std::move(earlier);
+
+  std::erase_if(container_.stored.missing, [&](const std::string& path) {
+    return ::access((copy_ + "/" + path).c_str(), F_OK) == 0;
+  });
+  for (const std::string& path : container_.stored.missing) met_.miss(path);
   return {};
 }
 
@@ -71,7 +57,7 @@ void DataDirectory::adopt(const std::string& path) const {
   ::chmod(copy.c_str(), parent.st_mode & (std::filesystem::is_directory(copy) ? 0777 : 0666));
 }
 
-Result<> DataDirectory::restore_directory(const std::string& path) {
+Result<> DataDirectory::restore_directory(const std::string& path, Restoration& restoration) {
   namespace fs = std::filesystem;
   Result<std::vector<DirectoryEntry>> entries = env_.disk.list(path, no_deadline);
   for (; !entries; entries = env_.disk.list(path, no_deadline))
@@ -94,86 +80,89 @@ Result<> DataDirectory::restore_directory(const std::string& path) {
     if (stays) continue;
 
     fs::remove_all(old.path(), failure);
-    if (const std::string gone = path_below(path, name);
-        was_on_disk && !explains_path(container_.unfinished_change, gone))
-      container_.notes.damage.push_back(gone + " was gone");
+    const std::string gone = path_below(path, name);
+    if (!was_on_disk || explains_path(container_.unfinished_change, gone)) continue;
+    container_.notes.damage.push_back(gone + " was gone");
+    if (restoration.has_fault_of_names) container_.stored.missing.insert(gone);
   }
   if (failure)
     return Error(Errc::io_error,
                  "the program's data directory cannot be written: " + failure.message());
 
   for (const DirectoryEntry& entry : *entries)
-    TRY(entry.is_directory ? restore_directory(path_below(path, entry.name))
-                           : restore_file(path_below(path, entry.name)));
+    TRY(entry.is_directory ? restore_directory(path_below(path, entry.name), restoration)
+                           : restore_file(path_below(path, entry.name), restoration));
   touch(Descriptor(::open(copy.c_str(), O_PATH | O_CLOEXEC)), scheduler_.wall());
   return {};
 }
 
+// Two names must share their copy exactly if they share their file on the disk. Returns: whether
+// the file has been restored under another name.
+bool DataDirectory::restore_link(const std::string& path, std::uint64_t id,
+                                 Restoration& restoration) {
+  const std::string name = copy_ + "/" + path;
+  const auto [first, is_first] = restoration.first_paths.emplace(id, name);
+  struct stat old{};
+  const bool exists = ::stat(name.c_str(), &old) == 0;
+  if (is_first) {
+    if (exists && restoration.copies.contains(old.st_ino)) ::unlink(name.c_str());
+    return false;
+  }
+
+  std::error_code ignored;
+  if (std::filesystem::equivalent(first->second, name, ignored)) return true;
+  ::unlink(name.c_str());
+  std::filesystem::create_hard_link(first->second, name, ignored);
+  if (!explains_path(container_.unfinished_change, path))
+    container_.notes.damage.push_back(path + " was there again");
+  return true;
+}
+
 // Updates the kernel's copy of one file, and notes any difference as damage. An existing copy keeps
 // its owner, mode and timestamp.
-Result<> DataDirectory::restore_file(const std::string& path) {
+Result<> DataDirectory::restore_file(const std::string& path, Restoration& restoration) {
+  const std::unique_ptr<CachedFile> file = cache_->find_cached(path);
+  ENSURE(file != nullptr);
+  if (restore_link(path, file->id(), restoration)) return {};
+
   const std::string name = copy_ + "/" + path;
   struct stat old{};
   const bool exists = ::stat(name.c_str(), &old) == 0;
-  if (exists && container_.mapped_files.contains(old.st_ino)) return {};
-  if (const auto former = container_.former_mapped_files.extract(path); former && !exists) {
-    std::error_code ignored;
-    std::filesystem::copy_file(former.mapped().link(), name, ignored);
-    const Descriptor copy(::open(name.c_str(), O_PATH | O_CLOEXEC));
-    container_.mapped_files.insert(copy.status().st_ino);
-    touch(copy, scheduler_.wall());
-    adopt(path);
-    return {};
-  }
-
-  const std::unique_ptr<File> file = TRY(env_.disk.open(path, OpenMode::read, no_deadline));
-  const std::uint64_t size = TRY(file->size());
-
-  if (exists) ::chmod(name.c_str(), old.st_mode | S_IRUSR | S_IWUSR);
-  const Descriptor copy(
-      ::open(name.c_str(), exists ? O_RDWR | O_CLOEXEC : O_RDWR | O_CREAT | O_CLOEXEC, 0644));
-  if (exists) ::chmod(name.c_str(), old.st_mode);
-  const bool has_changed = TRY(copy_content(*file, size, copy));
+  const Descriptor copy =
+      exists ? reopen(Descriptor(::open(name.c_str(), O_PATH | O_CLOEXEC)), O_RDWR)
+             : Descriptor(::open(name.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
+  ByteRanges changed = TRY(load_whole(copy, *file));
   touch(copy, exists ? duration_of(old.st_mtim).value_or(Duration{}) : scheduler_.wall());
-
   if (!exists) adopt(path);
 
+  const ino_t inode = copy.status().st_ino;
+  restoration.copies.insert(inode);
+  const bool has_fault = file->take_fault();
   const UnfinishedChange& change = container_.unfinished_change;
-  const auto old_size = static_cast<std::uint64_t>(old.st_size);
   if (explains_path(change, path)) return {};
+  if (change.file == inode) changed.remove(change.begin, change.end);
+
+  const std::uint64_t size = file->size();
+  const auto old_size = static_cast<std::uint64_t>(old.st_size);
+  const bool is_resized = size != old_size && !explains_size(change, inode, size);
+  std::map<ino_t, FileDamage>& marks = container_.stored.damage;
+  // The files with which a node begins are no damage.
+  const bool has_run = exists || container_.notes.written_bytes > 0;
+  if (has_fault && has_run && (is_resized || !changed.empty())) {
+    for (const auto& [begin, end] : changed) marks[inode].bytes.add(begin, end);
+    if (is_resized && size < old_size) marks[inode].is_shortened = true;
+  }
+  const bool has_rotted = marks.contains(inode) && std::exchange(marks[inode].is_unreported, false);
 
   std::vector<std::string>& damage = container_.notes.damage;
   if (!exists) {
     damage.push_back(path + " was there again");
-  } else if (size != old_size && !explains_size(change, old.st_ino, size)) {
+  } else if (is_resized) {
     damage.push_back(fmt::format("{} had {} bytes instead of {}", path, size, old_size));
-  } else if (has_changed) {
+  } else if (has_rotted || !changed.empty()) {
     damage.push_back(path + " had other content");
   }
   return {};
-}
-
-// Returns whether the content was damaged. An unreadable page becomes zeros in the copy. When the
-// program reads that page, it gets the error from the simulated disk.
-Result<bool> DataDirectory::copy_content(File& file, std::uint64_t size, const Descriptor& copy) {
-  if (::ftruncate(copy.number(), static_cast<off_t>(size)) != 0)
-    return Error(Errc::io_error, "a program's file cannot be written");
-
-  bool has_changed = false;
-  for (std::uint64_t offset = 0, step = restored_bytes; offset < size;) {
-    const Result<Slice> bytes = file.read_at(offset, step, no_deadline);
-    if (!bytes && (step > page_bytes || env_.clock.now() < retries_end_)) {
-      step = page_bytes;
-      TRY(sleep_until(env_.clock.now() + retry_pause));
-      continue;
-    }
-
-    const std::string zeros(bytes ? 0 : std::min(step, size - offset), '\0');
-    const std::string_view content = bytes ? as_text(bytes->bytes()) : zeros;
-    if (TRY(overwrite(copy, offset, content, container_.unfinished_change))) has_changed = true;
-    offset += step;
-  }
-  return has_changed;
 }
 
 }  // namespace faultline::sim::process

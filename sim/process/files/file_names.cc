@@ -22,6 +22,20 @@ FileName final_name(const Container& container, std::string path) {
   return {};
 }
 
+// Returns the file that linkat() reaches through a descriptor or a symbolic link, if it does. The
+// thread follows the link itself, because one in /proc may lead to a file without a name.
+Descriptor linked_file(Thread& thread, int directory, Address path, int flags) {
+  if ((flags & AT_EMPTY_PATH) != 0 && thread.tracee.get<char>(path) == '\0')
+    return thread.process->borrow(directory);
+  if ((flags & AT_SYMLINK_FOLLOW) == 0) return {};
+
+  const long number = thread.tracee.call(SYS_openat, directory, path, O_PATH);
+  if (number < 0) return {};
+  Descriptor file = thread.process->borrow(number);
+  thread.tracee.call(SYS_close, number);
+  return file;
+}
+
 }  // namespace
 
 FileName FileNames::name_at(const Thread& thread, int directory, Address path) const {
@@ -58,6 +72,7 @@ Outcome FileNames::openat(Thread& thread, int directory, Address path, int flags
   if (leads_to_host(file, status)) return -EACCES;
   if (S_ISFIFO(status.st_mode)) return open_pipe(thread, file, directory, path, flags);
   if (S_ISREG(status.st_mode) && (flags & O_ACCMODE) != O_RDONLY) note_change(file);
+  if (S_ISREG(status.st_mode) && (flags & O_TRUNC) == 0) data_.after_open(file);
   if (!S_ISREG(status.st_mode) || (flags & O_TRUNC) == 0) return Native{};
   if (!data_.holds(status) || (flags & O_ACCMODE) == O_RDONLY)
     return resize(thread, file, 0, false);
@@ -117,9 +132,9 @@ long FileNames::create(Thread& thread, const FileName& name, mode_t type) {
   if (result < 0) return result;
 
   note_change(name);
-  touch(Descriptor(
-            ::openat(name.directory.number(), name.name.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC)),
-        scheduler_.wall());
+  const Descriptor made = name.open();
+  touch(made, scheduler_.wall());
+  data_.outside().after_create(made);
   return result;
 }
 
@@ -138,9 +153,11 @@ Outcome FileNames::symlinkat(Thread& thread, Address, int directory, Address pat
 }
 
 Outcome FileNames::linkat(Thread& thread, int from_directory, Address from, int to_directory,
-                          Address to) {
+                          Address to, int flags) {
   const FileName target = name_at(thread, to_directory, to);
-  const long result = data_.link(thread, name_at(thread, from_directory, from), target);
+  const Descriptor file = linked_file(thread, from_directory, from, flags);
+  const long result = file ? data_.link(thread, file, target)
+                           : data_.link(thread, name_at(thread, from_directory, from), target);
   if (result == 0) note_change(target);
   return result;
 }
@@ -191,7 +208,9 @@ long FileNames::resize(Thread& thread, const Descriptor& file, off_t size, bool 
     return error;
 
   const long result = thread.tracee.carry_out();
-  if (result >= 0) touch(file, scheduler_.wall());
+  if (result < 0) return result;
+  touch(file, scheduler_.wall());
+  data_.after_resize(file);
   return result;
 }
 

@@ -16,7 +16,8 @@ class FileNames {
   Outcome mkdirat(Thread& thread, int directory, Address path);
   Outcome mknodat(Thread& thread, int directory, Address path, mode_t mode);
   Outcome symlinkat(Thread& thread, Address target, int directory, Address path);
-  Outcome linkat(Thread& thread, int from_directory, Address from, int to_directory, Address to);
+  Outcome linkat(Thread& thread, int from_directory, Address from, int to_directory, Address to,
+                 int flags);
   Outcome unlinkat(Thread& thread, int directory, Address path, int flags);
   Outcome renameat2(Thread& thread, int from_directory, Address from, int to_directory, Address to,
                     unsigned flags);
@@ -40,7 +41,7 @@ class FileNames {
     return symlinkat(thread, target, AT_FDCWD, path);
   }
   Outcome link(Thread& thread, Address from, Address to) {
-    return linkat(thread, AT_FDCWD, from, AT_FDCWD, to);
+    return linkat(thread, AT_FDCWD, from, AT_FDCWD, to, 0);
   }
   Outcome unlink(Thread& thread, Address path) { return unlinkat(thread, AT_FDCWD, path, 0); }
   Outcome rmdir(Thread& thread, Address path) {

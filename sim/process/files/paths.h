@@ -29,6 +29,10 @@ struct FileName {
   /// Returns the file's status without following a symbolic link. All members are zero if there is
   /// no such file.
   struct stat status() const;
+  /// Opens the file with O_PATH, without following a symbolic link.
+  Descriptor open() const {
+    return Descriptor(::openat(directory.number(), name.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
+  }
 };
 FileName find_name(const Container& container, const std::string& path);
 

@@ -52,6 +52,22 @@ Message message_at(const Tracee& tracee, Address address, int flags) {
           {reinterpret_cast<Address>(header.msg_name), header.msg_namelen}};
 }
 
+// A call that copies between files takes a pointer to an offset, or else uses that of the file.
+off_t offset_at(const Tracee& tracee, const Descriptor& file, Address position) {
+  return position != 0 ? tracee.get<off_t>(position).value_or(0)
+                       : ::lseek(file.number(), 0, SEEK_CUR);
+}
+
+void set_offset_at(const Tracee& tracee, const Descriptor& file, Address position, off_t offset) {
+  if (!tracee.put(position, offset)) ::lseek(file.number(), offset, SEEK_SET);
+}
+
+// A write with O_DSYNC would have to wait for its sync.
+bool can_copy_at_once(const struct stat& source, const Descriptor& target) {
+  return S_ISREG(source.st_mode) && source.st_size > 0 &&
+         (::fcntl(target.number(), F_GETFL) & (O_DSYNC | O_APPEND)) == 0;
+}
+
 // Returns how to wait after an attempt failed with EAGAIN. If the file still polls as ready, the
 // call is blocked by something that the supervisor cannot poll, so it waits until other threads
 // have run.
@@ -159,19 +175,23 @@ bool Transfers::takes_bytes(const OpenFile& to) const {
 }
 
 Outcome Transfers::take_bytes(const OpenFile& to, std::string bytes,
-                              std::optional<off_t> position) {
+                              std::optional<off_t> position, std::span<const Region> origin) {
   scheduler_.cost().on_work();
   scheduler_.step();
-  if (S_ISREG(to.status.st_mode)) return data_.write(to.file, std::move(bytes), position);
+  if (S_ISREG(to.status.st_mode)) return data_.write(to.file, std::move(bytes), position, origin);
   if (position) return -ESPIPE;
 
   (container_.output_of(to.status.st_rdev) == Output::standard ? output_ : errors_).add(bytes);
   return std::ssize(bytes);
 }
 
-long Transfers::write_regular_file(Thread& thread, const OpenFile& to) {
-  const long result = thread.tracee.carry_out();
-  if (result > 0) touch(to.file, scheduler_.wall());
+long Transfers::write_regular_file(const OpenFile& to, const std::function<long()>& write) {
+  if (const long error = data_.before_native_write(to.file)) return error;
+  const long result = write();
+  if (result <= 0) return result;
+
+  touch(to.file, scheduler_.wall());
+  if ((::fcntl(to.file.number(), F_GETFL) & O_DSYNC) != 0) data_.outside().sync(to.file);
   return result;
 }
 
@@ -182,9 +202,9 @@ Outcome Transfers::send(Thread& thread, OpenFile to, const Message& message,
   if (takes_bytes(to)) {
     std::optional<std::string> bytes =
         tracee.gather(message.regions, DataDirectory::transfer_bytes_max);
-    return bytes ? take_bytes(to, *std::move(bytes), position) : -EFAULT;
+    return bytes ? take_bytes(to, *std::move(bytes), position, message.regions) : -EFAULT;
   }
-  if (S_ISREG(to.status.st_mode)) return write_regular_file(thread, to);
+  if (S_ISREG(to.status.st_mode)) return write_regular_file(to, [&] { return tracee.carry_out(); });
   if (position) return Native{};
 
   scheduler_.step();
@@ -312,12 +332,57 @@ Outcome Transfers::sendmmsg(Thread& thread, int file, Address headers, unsigned 
       });
 }
 
+long Transfers::send_from(const Thread& thread, const OpenFile& from, Address position,
+                          std::size_t size, const std::function<long(std::size_t size)>& send) {
+  if (!S_ISREG(from.status.st_mode) || !data_.holds(from.status)) return send(size);
+  const auto offset = static_cast<std::uint64_t>(offset_at(thread.tracee, from.file, position));
+  const long allowed = data_.before_sending(from.file, offset, size);
+  if (allowed < 0) return allowed;
+
+  const long sent = send(static_cast<std::size_t>(allowed));
+  data_.after_sending(from.file, offset, sent);
+  return sent;
+}
+
+// Requires: the kernel has accepted the same call with a size of 0.
+long Transfers::copy_to_disk(Thread& thread, const OpenFile& from, Address from_position,
+                             const OpenFile& to, Address to_position, std::size_t size) {
+  constexpr std::size_t copied_bytes_max = 16 << 20;
+  const off_t source = offset_at(thread.tracee, from.file, from_position);
+  const off_t target = offset_at(thread.tracee, to.file, to_position);
+  const auto left = static_cast<std::size_t>(std::max<off_t>(from.status.st_size - source, 0));
+  std::string bytes(std::min({size, left, copied_bytes_max}), '\0');
+
+  Slice read;
+  const bool is_on_disk = data_.holds(from.status);
+  const long count =
+      is_on_disk ? data_.read_at(from.file, static_cast<std::uint64_t>(source), bytes.size(), read)
+                 : std::max(::pread(from.file.number(), bytes.data(), bytes.size(), source), 0L);
+  if (count <= 0) return count;
+  if (is_on_disk) bytes = as_text(read.bytes());
+  bytes.resize(static_cast<std::size_t>(count));
+
+  const long written = std::get<long>(take_bytes(to, std::move(bytes), target));
+  if (written <= 0) return written;
+  set_offset_at(thread.tracee, from.file, from_position, source + written);
+  set_offset_at(thread.tracee, to.file, to_position, target + written);
+  return written;
+}
+
 Outcome Transfers::sendfile(Thread& thread, int to, int from, Address position, std::size_t size) {
   OpenFile target(thread, to);
+  const OpenFile source(thread, from);
+  const auto call = [&](std::size_t count) {
+    return thread.tracee.call(SYS_sendfile, to, from, position, count);
+  };
+  if (data_.holds(target.status) && can_copy_at_once(source.status, target.file)) {
+    if (const long error = call(0)) return error;
+    return copy_to_disk(thread, source, position, target, 0, size);
+  }
   // After EINVAL, programs fall back to read() and write().
-  if (takes_bytes(target) || S_ISSOCK(thread.process->borrow(from).status().st_mode))
-    return -EINVAL;
-  if (S_ISREG(target.status.st_mode)) return write_regular_file(thread, target);
+  if (takes_bytes(target) || S_ISSOCK(source.status.st_mode)) return -EINVAL;
+  if (S_ISREG(target.status.st_mode))
+    return write_regular_file(target, [&] { return send_from(thread, source, position, size, call); });
 
   scheduler_.step();
   if (sockets_.is_tcp(target.status) && thread.call->progress == 0) {
@@ -328,11 +393,11 @@ Outcome Transfers::sendfile(Thread& thread, int to, int from, Address position, 
 
   const std::size_t wanted = S_ISFIFO(target.status.st_mode) ? 1 : size;
   return complete(thread, std::move(target.file), POLLOUT, 0, wanted, [&](std::size_t done) {
-    return thread.tracee.call(SYS_sendfile, to, from, position, size - done);
+    return send_from(thread, source, position, size - done, call);
   });
 }
 
-Outcome Transfers::splice(Thread& thread, int from, Address, int to, Address to_position,
+Outcome Transfers::splice(Thread& thread, int from, Address from_position, int to, Address to_position,
                           std::size_t size, unsigned flags) {
   scheduler_.step();
   OpenFile source(thread, from);
@@ -346,8 +411,13 @@ Outcome Transfers::splice(Thread& thread, int from, Address, int to, Address to_
   if (!takes_bytes(target) || !S_ISFIFO(source.status.st_mode)) {
     const WithoutBlocking reading(source.file);
     const WithoutBlocking writing(target.file);
-    result = S_ISREG(target.status.st_mode) ? write_regular_file(thread, target)
-                                            : thread.tracee.carry_out();
+    const auto call = [&](std::size_t count) {
+      return count == size ? thread.tracee.carry_out()
+                           : thread.tracee.call(SYS_splice, from, from_position, to, to_position,
+                                                count, flags);
+    };
+    const auto move = [&] { return send_from(thread, source, from_position, size, call); };
+    result = S_ISREG(target.status.st_mode) ? write_regular_file(target, move) : move();
   } else if (to_position != 0) {
     result = -EINVAL;
   } else if (source.file.is_ready(POLLIN)) {
@@ -369,10 +439,27 @@ Outcome Transfers::tee(Thread& thread, int from, int to, std::size_t size, unsig
   return takes_bytes({thread, to}) ? -EINVAL : splice(thread, from, 0, to, 0, size, flags);
 }
 
-// After EXDEV, programs fall back to read() and write().
-Outcome Transfers::copy_file_range(Thread& thread, int, Address, int to) {
+// The data directory is a file system of its own. After EXDEV, programs fall back to read() and
+// write().
+Outcome Transfers::copy_file_range(Thread& thread, int from, Address from_position, int to,
+                                   Address to_position, std::size_t size, unsigned flags) {
+  const OpenFile source(thread, from);
   const OpenFile target(thread, to);
-  return data_.holds(target.status) ? -EXDEV : write_regular_file(thread, target);
+  if (!data_.holds(source.status) && !data_.holds(target.status))
+    return write_regular_file(target, [&] { return thread.tracee.carry_out(); });
+
+  const long error =
+      thread.tracee.call(SYS_copy_file_range, from, from_position, to, to_position, 0, flags);
+  if (error != 0) return error;
+  if (!data_.holds(source.status) || !data_.holds(target.status) ||
+      !can_copy_at_once(source.status, target.file))
+    return -EXDEV;
+
+  const off_t begin = offset_at(thread.tracee, source.file, from_position);
+  const off_t distance = std::abs(offset_at(thread.tracee, target.file, to_position) - begin);
+  const bool overlaps = source.status.st_ino == target.status.st_ino &&
+                        std::cmp_less(distance, size) && distance < source.status.st_size - begin;
+  return overlaps ? -EINVAL : copy_to_disk(thread, source, from_position, target, to_position, size);
 }
 
 }  // namespace faultline::sim::process

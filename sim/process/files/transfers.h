@@ -41,7 +41,8 @@ class Transfers {
   Outcome splice(Thread& thread, int from, Address from_position, int to, Address to_position,
                  std::size_t size, unsigned flags);
   Outcome tee(Thread& thread, int from, int to, std::size_t size, unsigned flags);
-  Outcome copy_file_range(Thread& thread, int from, Address from_position, int to);
+  Outcome copy_file_range(Thread& thread, int from, Address from_position, int to,
+ Address to_position, std::size_t size, unsigned flags);
 
   /// Delivers the last line of each output, if it lacks a final newline.
   void finish_output();
@@ -68,8 +69,15 @@ class Transfers {
                std::optional<off_t> position = std::nullopt);
   /// Returns whether the supervisor consumes the bytes itself with take_bytes().
   bool takes_bytes(const OpenFile& to) const;
-  Outcome take_bytes(const OpenFile& to, std::string bytes, std::optional<off_t> position);
-  long write_regular_file(Thread& thread, const OpenFile& to);
+  Outcome take_bytes(const OpenFile& to, std::string bytes, std::optional<off_t> position,
+ std::span<const Region> origin = {});
+  long write_regular_file(const OpenFile& to, const std::function<long()>& write);
+  /// Lets the kernel pass on up to `size` bytes of `from`, which may be on the simulated disk.
+  /// `position` is the call's pointer to an offset. `send` takes a size, and makes the call.
+  long send_from(const Thread& thread, const OpenFile& from, Address position, std::size_t size,
+                 const std::function<long(std::size_t size)>& send);
+  long copy_to_disk(Thread& thread, const OpenFile& from, Address from_position, const OpenFile& to,
+                    Address to_position, std::size_t size);
   Outcome complete(Thread& thread, Descriptor file, short events, int flags, std::size_t total,
                    const Attempt& attempt);
 

@@ -5,50 +5,13 @@
 #include <string>
 
 #include "catch2.h"
+#include "python_server.h"
 #include "sim/process/machine.h"
 #include "sim/world.h"
 
 using namespace faultline;
-using sim::process::Machine;
 
 namespace {
-
-/// Python runs `first` at the first start and then sleeps. It runs `second` at each later start.
-struct Server {
-  Server(const std::string& first, const std::string& second, std::uint64_t seed = 1,
-         bool has_journal = true)
-      : world({.seed = seed}) {
-    const std::string script =
-        std::string("import os, time, errno\nos.chdir('") + sim::process::data_directory +
-        "')\nif not os.path.exists('/dev/shm/started'):\n os.mkdir('/dev/shm/started')\n" +
-        " exec('''" + first + "''')\n time.sleep(1000)\nexec('''" + second + "''')";
-    machine = Machine::supervised({.command = {{FAULTLINE_PYTHON, "-S", "-c", script}},
-                                   .hosts = {"server"},
-                                   .has_disk = true})
-                  .value();
-    node = world.add_node("server", {"server"}, [this](Env& env) {
-      (void)machine->run(env,
-                         [&](auto, std::string_view line) { printed += std::string(line) + "\n"; });
-    });
-    world.disk(node).has_journal = has_journal;
-  }
-
-  std::string run() {
-    world.run_for(5s);
-    return std::exchange(printed, "");
-  }
-  std::string after(void (sim::World::*fault)(sim::NodeId)) {
-    CHECK(run().empty());
-    (world.*fault)(node);
-    world.restart(node, 1ms);
-    return run();
-  }
-
-  std::string printed;
-  std::unique_ptr<Machine> machine;
-  sim::World world;
-  sim::NodeId node = sim::no_node;
-};
 
 const std::string writes_twice = R"(
 os.mkdir("logs")
@@ -60,19 +23,11 @@ os.write(file, b" and not")
 const std::string prints_file =
     R"(print(open("logs/a").read().strip(chr(0)) if os.path.exists("logs/a") else "gone"))";
 
-std::set<std::string> after_power_losses(const std::string& first, const std::string& second,
-                                         bool has_journal = true) {
-  std::set<std::string> outcomes;
-  for (std::uint64_t seed = 1; seed <= 12; ++seed)
-    outcomes.insert(Server(first, second, seed, has_journal).after(&sim::World::crash));
-  return outcomes;
-}
-
 }  // namespace
 
 TEST_CASE(
     "data directory: a kill keeps all that was written, and a power loss keeps what was synced") {
-  CHECK(Server(writes_twice, prints_file).after(&sim::World::kill) == "synced and not\n");
+  CHECK(PythonServer(writes_twice, prints_file).after(&sim::World::kill) == "synced and not\n");
   const std::set<std::string> outcomes = after_power_losses(writes_twice, prints_file);
   CHECK(outcomes.contains("synced\n"));
   for (const std::string& outcome : outcomes) CHECK(outcome.starts_with("synced"));
@@ -97,7 +52,7 @@ try:
     os.fsync(file.fileno())
 except OSError as error: print(errno.errorcode[error.errno])
 )";
-  Server server(writes_twice, tries + prints_file);
+  PythonServer server(writes_twice, tries + prints_file);
   REQUIRE(server.run().empty());
   std::string error = "EIO\n";
   SECTION("a failing sync") { server.world.disk(server.node).sync_error = {1, 1}; }
@@ -107,15 +62,15 @@ except OSError as error: print(errno.errorcode[error.errno])
   }
   CHECK(server.after(&sim::World::kill) == error + "synced and not\n");
 
-  Server rotten(writes_twice + "os.fsync(file)",
-                R"(print(open("logs/a", "rb").read() == b"synced and not"))");
+  PythonServer rotten(writes_twice + "os.fsync(file)",
+                      R"(print(open("logs/a", "rb").read() == b"synced and not"))");
   REQUIRE(rotten.run().empty());
   REQUIRE(rotten.world.rot(rotten.node, "logs/a"));
   CHECK(rotten.after(&sim::World::crash) == "False\n");
 }
 
 TEST_CASE("data directory: other threads run while one waits for a sync") {
-  Server server(R"(
+  PythonServer server(R"(
 import threading
 file = os.open("a", os.O_CREAT | os.O_WRONLY | os.O_DSYNC)
 time.sleep(1)
@@ -123,17 +78,9 @@ threading.Timer(0.5, print, ["meanwhile"]).start()
 os.write(file, b"x")
 print("written")
 )",
-                "");
+                      "");
   server.world.disk(server.node).sync_time = {1s, 0s, 1s};
   CHECK(server.run() == "meanwhile\nwritten\n");
-}
-
-TEST_CASE("data directory: a mapped file keeps what was written through the mapping") {
-  const std::string maps = writes_twice + R"(
-import mmap
-mmap.mmap(os.open("logs/a", os.O_RDWR), 0)[:6] = b"mapped"
-)";
-  CHECK(Server(maps, prints_file).after(&sim::World::crash) == "mapped and not\n");
 }
 
 TEST_CASE(
@@ -150,13 +97,13 @@ os.remove("logs/a")
 
 TEST_CASE(
     "data directory: a failed change of names makes the disk read-only, and a later sync fails") {
-  Server server(writes_twice + R"(
+  PythonServer server(writes_twice + R"(
 time.sleep(7)
 for call in (lambda: os.mkdir("other"), lambda: os.fsync(file)):
   try: call()
   except OSError as error: print(errno.errorcode[error.errno])
 )",
-                "");
+                      "");
   REQUIRE(server.run().empty());
   server.world.disk(server.node).metadata_error = {1, 1};
   CHECK(server.run() == "EIO\nEROFS\n");
@@ -165,7 +112,7 @@ for call in (lambda: os.mkdir("other"), lambda: os.fsync(file)):
 TEST_CASE(
     "data directory: a write that is cut short returns its length, and the next one gets the "
     "error") {
-  Server server(writes_twice, R"(
+  PythonServer server(writes_twice, R"(
 file = os.open("logs/a", os.O_WRONLY | os.O_APPEND)
 written = len(b"synced and not")
 try:
@@ -179,8 +126,9 @@ except OSError as error: print(errno.errorcode[error.errno], written == os.path.
 
 TEST_CASE("data directory: a file keeps its mode over a power loss") {
   const std::string mode = R"(print(oct(os.stat("logs/a").st_mode & 0o777)))";
-  CHECK(Server(writes_twice + R"(os.chmod("logs/a", 0o400))", mode).after(&sim::World::crash) ==
-        "0o400\n");
+  CHECK(
+      PythonServer(writes_twice + R"(os.chmod("logs/a", 0o400))", mode).after(&sim::World::crash) ==
+      "0o400\n");
 }
 
 TEST_CASE(
@@ -204,7 +152,7 @@ TEST_CASE(
 }
 
 TEST_CASE("data directory: the machine notes which file a fault has changed") {
-  Server server(writes_twice + "os.sync()", "");
+  PythonServer server(writes_twice + "os.sync()", "");
   REQUIRE(server.run().empty());
   REQUIRE(server.world.rot(server.node, "logs/a"));
   server.after(&sim::World::crash);

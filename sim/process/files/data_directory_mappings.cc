@@ -1,0 +1,270 @@
+// The calls that map the files of the data directory, and what keeps a mapping and the simulated
+// disk in step.
+//
+// A mapping shows the kernel's copy. The supervisor collects the stores into it before any call
+// whose result depends on them, once a second, and when the program ends in any way. It follows
+// files and not addresses, so munmap(), close(), fork() and exit need no handling.
+#include <sys/mman.h>
+#include <sys/sysmacros.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <fstream>
+#include <vector>
+
+#include "sim/process/files/data_directory.h"
+#include "sim/process/files/file_copy.h"
+
+namespace faultline::sim::process {
+namespace {
+
+// A power loss can leave a mapped page in any of the states that were collected.
+constexpr Duration collection_interval = 1s;
+
+/// The part of a mapping that lies in a range of addresses.
+struct MappedPart {
+  dev_t device = 0;
+  ino_t inode = 0;
+  std::string path;
+  bool is_shared = false;
+  std::uint64_t begin = 0;  // These two are positions in the file.
+  std::uint64_t end = 0;
+};
+
+// The format is that of proc_pid_maps(5).
+std::vector<MappedPart> mapped_parts(const Thread& thread, Address address, std::size_t size) {
+  std::vector<MappedPart> parts;
+  std::ifstream lines("/proc/" + std::to_string(thread.tracee.id()) + "/maps");
+  for (std::string line; std::getline(lines, line);) {
+    Address low = 0;
+    Address high = 0;
+    char sharing = 0;
+    std::uint64_t offset = 0;
+    unsigned device_major = 0;
+    unsigned device_minor = 0;
+    ino_t inode = 0;
+    int path_begin = 0;
+    if (std::sscanf(line.c_str(), "%lx-%lx %*3c%c %lx %x:%x %lu %n", &low, &high, &sharing, &offset,
+                    &device_major, &device_minor, &inode, &path_begin) != 7)
+      continue;
+    if (low >= address + size) break;
+    if (high <= address || inode == 0) continue;
+
+    parts.push_back({.device = makedev(device_major, device_minor),
+                     .inode = inode,
+                     .path = line.substr(static_cast<std::size_t>(path_begin)),
+                     .is_shared = sharing == 's',
+                     .begin = offset + (std::max(low, address) - low),
+                     .end = offset + (std::min(high, address + size) - low)});
+  }
+  return parts;
+}
+
+std::uint64_t whole_pages(std::uint64_t size) {
+  constexpr std::uint64_t page = CachedFile::page_bytes;
+  return size > UINT64_MAX - page ? size : (size + page - 1) / page * page;
+}
+
+}  // namespace
+
+DataDirectory::FollowedFile* DataDirectory::follow(const Descriptor& file) {
+  const struct stat status = file.status();
+  if (status.st_dev != device_ || !S_ISREG(status.st_mode)) return nullptr;
+  if (FollowedFile* known = followed(status.st_dev, status.st_ino)) return known;
+
+  const std::optional<std::string> path = path_of(file);
+  std::shared_ptr<CachedFile> cached = path ? cache_->find_cached(*path) : nullptr;
+  if (is_unnamed(file)) cached = cache_->make_unnamed();
+  Descriptor copy = reopen(file, O_RDONLY);
+  if (!cached || !copy) return nullptr;
+
+  followed_.push_back({.inode = status.st_ino,
+                       .path = path.value_or(""),
+                       .copy = std::move(copy),
+                       .cached = std::move(cached),
+                       .is_unnamed = !path});
+  return &followed_.back();
+}
+
+DataDirectory::FollowedFile* DataDirectory::followed(dev_t device, ino_t inode) {
+  if (device != device_) return nullptr;
+  const auto found = std::ranges::find(followed_, inode, &FollowedFile::inode);
+  return found == followed_.end() ? nullptr : &*found;
+}
+
+void DataDirectory::note_mapping(FollowedFile& file, std::uint64_t begin, std::uint64_t end) {
+  file.mapped.add(begin, end);
+  met_.map(file.inode, file.path, begin, end);
+}
+
+Outcome DataDirectory::mmap(Thread& thread, Address, std::size_t size, int protection, int flags,
+                            int file, off_t offset) {
+  const Descriptor opened = thread.process->borrow(file);
+  const bool may_store =
+      (flags & MAP_SHARED) != 0 && (::fcntl(opened.number(), F_GETFL) & O_ACCMODE) == O_RDWR;
+  FollowedFile* mapped = follow(opened);
+  if (mapped == nullptr) {
+    if (may_store) outside_.before_shared_mapping(opened);
+    return Native{};
+  }
+
+  const long result = thread.tracee.carry_out();
+  if (result < 0) return result;
+  const auto begin = static_cast<std::uint64_t>(offset);
+  note_mapping(*mapped, begin, begin + whole_pages(size));
+  if (may_store) mapped->may_become_writable = true;
+  if (may_store && (protection & PROT_WRITE) != 0) mapped->is_writable = true;
+
+  const auto address = static_cast<Address>(result);
+  mapped_addresses_.add(address, address + whole_pages(size));
+  return result;
+}
+
+Outcome DataDirectory::mprotect(Thread& thread, Address address, std::size_t size) {
+  const auto is_undecided = [](const FollowedFile& file) {
+    return file.may_become_writable && !file.is_writable;
+  };
+  if (!mapped_addresses_.overlaps(address, address + size) ||
+      std::ranges::none_of(followed_, is_undecided))
+    return Native{};
+
+  for (const MappedPart& part : mapped_parts(thread, address, size)) {
+    FollowedFile* file = followed(part.device, part.inode);
+    if (file != nullptr && part.is_shared && file->may_become_writable) file->is_writable = true;
+  }
+  return Native{};
+}
+
+Outcome DataDirectory::mremap(Thread& thread, Address address, std::size_t, std::size_t size) {
+  if (!mapped_addresses_.overlaps(address, address + 1)) return Native{};
+  const long result = thread.tracee.carry_out();
+  if (result < 0) return result;
+
+  const auto moved = static_cast<Address>(result);
+  for (const MappedPart& part : mapped_parts(thread, moved, whole_pages(size))) {
+    FollowedFile* file = followed(part.device, part.inode);
+    if (file == nullptr) continue;
+    note_mapping(*file, part.begin, part.end);
+    mapped_addresses_.add(moved, moved + whole_pages(size));
+  }
+  return result;
+}
+
+// MS_ASYNC does nothing on Linux. A range with a gap fails with ENOMEM, but its parts are synced.
+Outcome DataDirectory::msync(Thread& thread, Address address, std::size_t size) {
+  const long result = thread.tracee.carry_out();
+  if ((result < 0 && result != -ENOMEM) || size == 0) return result;
+
+  std::vector<SyncedRange> ranges;
+  for (const MappedPart& part : mapped_parts(thread, address, whole_pages(size))) {
+    if (!part.is_shared) continue;
+    if (part.device != device_)
+      outside_.sync(find_file(container_, part.path), part.begin, part.end);
+    FollowedFile* file = followed(part.device, part.inode);
+    if (file == nullptr || !file->may_become_writable) continue;
+    collect(*file, part.begin, part.end);
+    ranges.push_back({file->cached, file->path, part.begin, part.end});
+  }
+  return ranges.empty() ? result : sync_ranges(std::move(ranges), result);
+}
+
+Outcome DataDirectory::sync_ranges(std::vector<SyncedRange> ranges, long result) {
+  std::string path = ranges.front().path;
+  const auto sync_each = [ranges = std::move(ranges)]() -> Result<> {
+    for (const SyncedRange& range : ranges) TRY(range.file->sync(range.begin, range.end));
+    return {};
+  };
+  return start_sync(sync_each, std::move(path), result);
+}
+
+Duration DataDirectory::age_of_stores() const {
+  return uncollected_since_ ? env_.clock.now() - *uncollected_since_ : Duration{};
+}
+
+// Bit rot goes first, because the difference would otherwise pass for a store that repairs it.
+void DataDirectory::collect(FollowedFile& file, std::uint64_t begin, std::uint64_t end) {
+  if (!file.is_writable && !file.is_unnamed) return;
+  show_flipped_bits();
+
+  const ByteRanges stored =
+      file.is_unnamed
+          ? store_whole(file.copy, *file.cached, age_of_stores())
+          : store_differences(file.copy, *file.cached, begin,
+                              std::min(whole_pages(end), file.cached->size()), age_of_stores());
+  for (const auto& [from, to] : stored) {
+    met_.replace(file.inode, from, to);
+    container_.notes.written_bytes += to - from;
+  }
+}
+
+void DataDirectory::collect(const struct stat& file, std::uint64_t begin, std::uint64_t end) {
+  if (FollowedFile* known = followed(file.st_dev, file.st_ino)) collect(*known, begin, end);
+}
+
+void DataDirectory::collect_all() {
+  if (!device_) return;
+  for (FollowedFile& file : followed_) {
+    if (!file.is_unnamed) collect(file, 0, UINT64_MAX);
+  }
+  outside_.collect_all(age_of_stores());
+}
+
+// A removed file must not keep its space on the simulated disk.
+void DataDirectory::forget_removed(const struct stat& file) {
+  if (file.st_dev != device_ || file.st_nlink != 1) return;
+  std::erase_if(followed_, [&](const FollowedFile& known) {
+    return known.inode == file.st_ino && known.copy.status().st_nlink == 0;
+  });
+}
+
+void DataDirectory::before_turn() {
+  if (!device_) return;
+  show_flipped_bits();
+  if (age_of_stores() >= collection_interval) {
+    collect_all();
+    uncollected_since_.reset();
+  }
+  if (!uncollected_since_) uncollected_since_ = env_.clock.now();
+}
+
+void DataDirectory::show_flipped_bits() {
+  for (const FlippedBit& bit : cache_->take_flipped_bits()) show(bit);
+}
+
+void DataDirectory::show(const FlippedBit& bit) {
+  const auto mapped = std::ranges::find(followed_, bit.file,
+                                        [](const FollowedFile& file) { return file.cached->id(); });
+  const bool is_mapped = mapped != followed_.end();
+  // The next start compares the whole file, and until then its name in the copy is uncertain.
+  if (!is_mapped && !container_.unfinished_change.paths.empty()) return;
+  const Descriptor named(::open((copy_ + "/" + bit.path).c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
+  const Descriptor copy = reopen(is_mapped ? mapped->copy : named, O_RDWR);
+  const std::unique_ptr<CachedFile> cached = cache_->find_cached(bit.path);
+  if (!copy || !cached || bit.offset >= cached->size()) return;
+
+  const std::size_t at = bit.offset % CachedFile::page_bytes;
+  const Slice on_disk = cached->content(bit.offset - at, CachedFile::page_bytes);
+  std::vector<std::uint8_t> seen(on_disk.size());
+  if (::pread(copy.number(), seen.data(), seen.size(), static_cast<off_t>(bit.offset - at)) !=
+      std::ssize(seen))
+    return;
+
+  // A page with an uncollected store is dirty, so it is not read from the disk again.
+  const std::uint8_t flipped = on_disk.bytes()[at];
+  const bool is_shown = seen[at] == flipped;
+  seen[at] ^= bit.mask;
+  if (is_mapped && mapped->is_writable && !std::ranges::equal(seen, on_disk.bytes())) return;
+
+  const struct stat status = copy.status();
+  FileDamage& damage = container_.stored.damage[status.st_ino];
+  damage.bytes.add(bit.offset, bit.offset + 1);
+  if (is_shown) return;
+
+  damage.is_unreported = true;
+  std::ignore = ::pwrite(copy.number(), &flipped, 1, static_cast<off_t>(bit.offset));
+  touch(copy, duration_of(status.st_mtim).value_or(Duration{}));
+  if (is_mapped && mapped->mapped.overlaps(bit.offset, bit.offset + 1))
+    met_.map(status.st_ino, bit.path, bit.offset, bit.offset + 1);
+}
+
+}  // namespace faultline::sim::process

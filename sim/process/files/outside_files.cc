@@ -1,0 +1,144 @@
+#include "sim/process/files/outside_files.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <linux/magic.h>
+#include <sys/vfs.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "sim/process/files/file_copy.h"
+#include "sim/process/files/paths.h"
+
+namespace faultline::sim::process {
+namespace {
+
+// Each file costs a descriptor. Beyond this number, the oldest one counts as written back.
+constexpr std::size_t outside_files_max = 1024;
+
+// The files in /proc, in /sys and of message queues are regular too, but store nothing.
+bool is_in_private_file_system(const Descriptor& file) {
+  struct statfs system{};
+  return ::fstatfs(file.number(), &system) == 0 &&
+         (system.f_type == TMPFS_MAGIC || system.f_type == OVERLAYFS_SUPER_MAGIC);
+}
+
+void collect_outside(OutsideFile& file, Duration age) {
+  if (std::exchange(file.is_written, false) || file.is_mapped)
+    store_whole(file.copy, *file.cached, age);
+}
+
+}  // namespace
+
+OutsideFile* OutsideFiles::find(const Descriptor& file) {
+  auto& files = container_.stored.outside;
+  if (files.empty()) return nullptr;
+  const struct stat status = file.status();
+  const auto found = files.find({status.st_dev, status.st_ino});
+  return found == files.end() ? nullptr : &found->second;
+}
+
+// What the file holds before its first change is durable.
+OutsideFile* OutsideFiles::follow(const Descriptor& file) {
+  if (disk_ == nullptr) return nullptr;
+  if (OutsideFile* known = find(file)) return known;
+  const struct stat status = file.status();
+  if (!S_ISREG(status.st_mode) || status.st_nlink == 0 || status.st_dev == data_device_ ||
+      !is_in_private_file_system(file))
+    return nullptr;
+  Descriptor copy = reopen(file, O_RDONLY);
+  if (!copy) return nullptr;
+
+  StoredFiles& stored = container_.stored;
+  if (stored.outside.size() >= outside_files_max) {
+    stored.outside.erase(std::ranges::min_element(
+        stored.outside, {}, [](const auto& entry) { return entry.second.number; }));
+  }
+  OutsideFile& added = stored.outside[{status.st_dev, status.st_ino}];
+  added = {.copy = std::move(copy),
+           .cached = disk_->make_outside(),
+           .number = ++stored.outside_count,
+           .must_exist = true};
+  store_whole(added.copy, *added.cached, Duration{});
+  added.cached->settle(0, UINT64_MAX);
+  return &added;
+}
+
+void OutsideFiles::after_create(const Descriptor& file) {
+  if (OutsideFile* followed = follow(file)) followed->must_exist = false;
+}
+
+void OutsideFiles::before_change(const Descriptor& file) {
+  if (OutsideFile* followed = follow(file)) followed->is_written = true;
+}
+
+void OutsideFiles::before_shared_mapping(const Descriptor& file) {
+  if (OutsideFile* followed = follow(file)) followed->is_mapped = true;
+}
+
+void OutsideFiles::collect(const Descriptor& file, Duration age) {
+  if (OutsideFile* known = find(file)) store_whole(known->copy, *known->cached, age);
+}
+
+void OutsideFiles::collect_all(Duration age) {
+  auto& files = container_.stored.outside;
+  std::erase_if(files, [](const auto& entry) { return entry.second.copy.status().st_nlink == 0; });
+  for (auto& [key, file] : files) collect_outside(file, age);
+}
+
+void OutsideFiles::sync(const Descriptor& file, std::uint64_t begin, std::uint64_t end) {
+  if (OutsideFile* known = find(file)) {
+    collect_outside(*known, Duration{});
+    known->cached->settle(begin, end);
+    known->must_exist = true;
+  } else if (S_ISDIR(file.status().st_mode)) {
+    for (auto& [key, other] : container_.stored.outside) other.must_exist = true;
+  }
+}
+
+void OutsideFiles::sync_all() {
+  for (auto& [key, file] : container_.stored.outside) sync(file.copy);
+}
+
+Result<> OutsideFiles::restore() {
+  // The order of inode numbers differs between runs.
+  std::vector<OutsideFile*> files;
+  for (auto& [key, file] : container_.stored.outside) files.push_back(&file);
+  std::ranges::sort(files, {}, &OutsideFile::number);
+
+  for (OutsideFile* file : files) {
+    file->is_mapped = false;
+    if (file->cached->take_fault() && file->copy.status().st_nlink > 0) TRY(restore_file(*file));
+  }
+  return {};
+}
+
+Result<> OutsideFiles::restore_file(OutsideFile& file) {
+  const std::string path = file.copy.path();
+  const struct stat old = file.copy.status();
+  const Descriptor writable = reopen(file.copy, O_RDWR);
+  const ByteRanges changed = TRY(load_whole(writable, *file.cached));
+  const timespec times[] = {old.st_atim, old.st_mtim};
+  ::futimens(writable.number(), times);
+
+  const std::uint64_t size = file.cached->size();
+  const bool is_resized = std::cmp_not_equal(size, old.st_size);
+  if (!is_resized && changed.empty()) return {};
+  ++container_.notes.outside_losses;
+
+  std::string loss = "had other content";
+  if (is_resized) loss = fmt::format("had {} bytes instead of {}", size, old.st_size);
+  const FileName name = find_name(container_, path);
+  if (size == 0 && !file.must_exist && name.status().st_ino == old.st_ino) {
+    const struct stat directory = name.directory.status();
+    ::unlinkat(name.directory.number(), name.name.c_str(), 0);
+    const timespec kept[] = {directory.st_atim, directory.st_mtim};
+    ::utimensat(name.directory.number(), "", kept, AT_EMPTY_PATH);
+    loss = "was gone";
+  }
+  container_.notes.damage.push_back(path + " " + loss);
+  return {};
+}
+
+}  // namespace faultline::sim::process

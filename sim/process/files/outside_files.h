@@ -1,0 +1,53 @@
+// OutsideFiles lets a power loss reach the files that a server writes outside its data directory.
+//
+// The kernel serves all calls on such a file. The simulator has a second copy, which knows what is
+// synced. After a power loss, the next start finds what is left of that copy. So a log or a pid
+// file needs no exemption, and a store in the wrong directory loses what it would lose on Linux.
+//
+// No other fault reaches these files, and no change of a name is undone. But a new file that was
+// never synced is gone if nothing is left of its content, as it would be in a tmpfs.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "base/result.h"
+#include "base/time.h"
+#include "runtime/disk_cache.h"
+#include "sim/process/container/container.h"
+
+namespace faultline::sim::process {
+
+/// No function suspends. Each ignores a descriptor that is not such a file.
+class OutsideFiles {
+ public:
+  /// `disk` is null on a machine without a data directory, where this class does nothing.
+  /// `data_device` is the device of that directory.
+  OutsideFiles(Container& container, DiskCache* disk, std::optional<dev_t> data_device)
+      : container_(container), disk_(disk), data_device_(data_device) {}
+
+  /// Applies a power loss, before the program starts. Errors: io_error.
+  Result<> restore();
+
+  void after_create(const Descriptor& file);
+  void before_change(const Descriptor& file);
+  void before_shared_mapping(const Descriptor& file);
+
+  // The changes that these functions find are `age` old.
+  void collect(const Descriptor& file, Duration age);
+  void collect_all(Duration age);
+  /// Also takes a directory.
+  void sync(const Descriptor& file, std::uint64_t begin = 0, std::uint64_t end = UINT64_MAX);
+  void sync_all();
+
+ private:
+  OutsideFile* find(const Descriptor& file);
+  OutsideFile* follow(const Descriptor& file);
+  Result<> restore_file(OutsideFile& file);
+
+  Container& container_;
+  DiskCache* const disk_;
+  const std::optional<dev_t> data_device_;
+};
+
+}  // namespace faultline::sim::process

@@ -1,0 +1,42 @@
+// What the supervisor remembers of a machine's files from one start of its program to the next.
+#pragma once
+
+#include <sys/types.h>
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "runtime/disk_cache.h"
+#include "sim/process/descriptor.h"
+#include "sim/process/files/byte_ranges.h"
+
+namespace faultline::sim::process {
+
+/// What faults other than a power loss have done to a file of the data directory.
+struct FileDamage {
+  ByteRanges bytes{};          // The program has not overwritten them since.
+  bool is_shortened = false;   // It stays so until the program empties the file.
+  bool is_unreported = false;  // MachineNotes::damage does not have it yet.
+};
+
+/// A file outside the data directory that the program has changed (outside_files.h).
+struct OutsideFile {
+  Descriptor copy;
+  std::unique_ptr<CachedFile> cached;
+  std::uint64_t number = 0;  // A file that was first changed later has a higher number.
+  bool is_mapped = false;    // The running process may store into it at any time.
+  bool is_written = false;   // `cached` may lack a write.
+  bool must_exist = false;   // It is older than the run, or it or a directory was synced.
+};
+
+struct StoredFiles {
+  std::map<ino_t, FileDamage> damage;  // The key is the inode of the kernel's copy.
+  std::set<std::string> missing;       // See MetDiskFault::Kind::missing.
+  std::map<std::pair<dev_t, ino_t>, OutsideFile> outside;
+  std::uint64_t outside_count = 0;  // The number of the newest OutsideFile.
+};
+
+}  // namespace faultline::sim::process
