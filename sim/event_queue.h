@@ -22,6 +22,7 @@ enum class EventKind : std::uint8_t {
   disk,              // The target node's first disk operation is done.
   callback,          // The target is the slot of the callback.
   datagram_arrives,  // The target is a node.
+  tcp_timer,         // The target is connection * 2 + the side that has the timer.
 };
 
 struct Event {

@@ -64,6 +64,7 @@ void World::State::dispatch(const Event& event) {
     case EventKind::connect_responds:
       return internet.on_connect_responds(event.target, event.generation);
     case EventKind::datagram_arrives: return internet.on_datagram_arrives(NodeId(event.target));
+    case EventKind::tcp_timer: return internet.on_tcp_timer(event.target, event.generation);
     case EventKind::timers: return nodes[event.target]->on_timers(event.generation);
     case EventKind::turn: return nodes[event.target]->on_turn();
     case EventKind::disk: return nodes[event.target]->disk().on_done(event.generation);

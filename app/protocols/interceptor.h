@@ -11,6 +11,7 @@
 #include "app/trace/trace_view.h"
 #include "harness/run/run.h"
 #include "runtime/sync.h"
+#include "runtime/tcp_control.h"
 
 namespace faultline::harness {
 
@@ -182,7 +183,7 @@ class Interceptor {
 
 /// A stream that forwards every call to another stream. A subclass overrides the calls that it
 /// intercepts.
-class ForwardingStream : public Stream {
+class ForwardingStream : public Stream, public ControlledStream {
  public:
   explicit ForwardingStream(std::unique_ptr<Stream> inner) : inner_(std::move(inner)) {}
 
@@ -197,6 +198,7 @@ class ForwardingStream : public Stream {
   bool peer_has_ended() override { return inner_->peer_has_ended(); }
   const Endpoint& local() const override { return inner_->local(); }
   const Endpoint& peer() const override { return inner_->peer(); }
+  TcpControl* tcp_control() override { return tcp_control_of(*inner_); }
 
  protected:
   Stream& inner() const { return *inner_; }

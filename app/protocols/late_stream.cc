@@ -102,5 +102,6 @@ void LateStream::reset() {
 bool LateStream::peer_has_ended() { return link_->inner->peer_has_ended(); }
 const Endpoint& LateStream::local() const { return link_->inner->local(); }
 const Endpoint& LateStream::peer() const { return link_->inner->peer(); }
+TcpControl* LateStream::tcp_control() { return tcp_control_of(*link_->inner); }
 
 }  // namespace faultline::harness

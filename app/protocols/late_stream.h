@@ -6,10 +6,11 @@
 #pragma once
 
 #include "app/protocols/interceptor.h"
+#include "runtime/tcp_control.h"
 
 namespace faultline::harness {
 
-class LateStream final : public Stream {
+class LateStream final : public Stream, public ControlledStream {
  public:
   /// Requires: `interceptor` outlives the stream.
   LateStream(Interceptor& interceptor, std::unique_ptr<Stream> inner);
@@ -27,6 +28,7 @@ class LateStream final : public Stream {
   bool peer_has_ended() override;
   const Endpoint& local() const override;
   const Endpoint& peer() const override;
+  TcpControl* tcp_control() override;
 
  private:
   struct Link;

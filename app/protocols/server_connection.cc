@@ -353,8 +353,8 @@ class ServerConnection final : public InterceptedStream {
     return is_lost ? break_connection() : Result<>();
   }
 
-  // A server that has lost power sends nothing. The supervisor has no TCP keep-alive to detect the
-  // dead connection, so this function detects it.
+  // A server that has lost power sends nothing. TCP keep-alive is off by default, or takes hours,
+  // so this function detects the dead connection.
   Result<std::size_t> await_bytes(MutableBytes buffer) {
     Result<std::size_t> count = Error(Errc::timed_out);
     while (!count && count.error() == Errc::timed_out) {

@@ -12,10 +12,12 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 
 #include "base/result.h"
 #include "runtime/fiber.h"
 #include "runtime/network.h"
+#include "runtime/tcp_control.h"
 #include "sim/options.h"
 #include "sim/ring.h"
 
@@ -72,7 +74,21 @@ struct Pipe {
   PipeRandom random;
 };
 
+/// The state of a half that has the kernel's timers (tcp_timers.cc).
+struct TimedHalf {
+  TcpTimers timers{};
+  Time heard_at{};                      // When a segment or an acknowledgement last arrived.
+  Time unanswered_since = no_deadline;  // Since when a segment waits for its acknowledgement.
+  Time blocked_since = no_deadline;     // Since when the writer waits for the window.
+  Time probed_at{};
+  int probes = 0;                // The unanswered probes of keep-alive.
+  Time armed_for = no_deadline;  // An event for another time is void.
+  bool has_given_up = false;     // The half is broken, and has sent no reset.
+};
+
 struct Half {
+  bool has_timed_out() const { return timed && timed->has_given_up; }
+
   NodeId host = no_node;
   Endpoint local{};
   bool attached = false;  // Whether a Stream or a listener's queue holds this half.
@@ -84,6 +100,8 @@ struct Half {
   bool aborted = false;   // Whether this half's own Stream has reset the connection.
   bool injected = false;  // Whether an injected fault broke the connection.
   bool write_shut = false;
+  bool resets_at_close = false;
+  std::optional<TimedHalf> timed{};
 };
 
 struct Connection {

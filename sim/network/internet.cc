@@ -122,8 +122,9 @@ void Internet::power_back(NodeId id) {
     if (!connection.in_use) continue;
     for (std::size_t side = 0; side < 2; ++side) {
       Pipe& pipe = connection.pipe[side];
-      if (connection.half[1 - side].host != id || !pipe.held) continue;
-      retransmit(connection, side);
+      if (connection.half[1 - side].host != id) continue;
+      if (pipe.held) retransmit(connection, side);
+      repeat_unanswered(connection, side);
     }
   }
 }
@@ -152,6 +153,8 @@ void Internet::unblock(NodeId from, NodeId to) {
       if (pipe.link != &opened) continue;
       if (pipe.held) retransmit(connection, side);
       if (connection.pipe[1 - side].acknowledgement_held) acknowledge(connection, 1 - side);
+      repeat_unanswered(connection, 0);
+      repeat_unanswered(connection, 1);
     }
   }
 }

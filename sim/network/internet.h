@@ -96,7 +96,13 @@ class Internet {
   std::uint16_t free_port(Host& host);
   SimListener* find_listener(const Host& host, const Endpoint& endpoint) const;
 
+  // --- the kernel's timers (tcp_timers.cc) ---
+  void set_timers(Connection& connection, std::size_t side, const TcpTimers& timers);
+  /// The writer begins or ends a wait for the window.
+  void set_blocked(Connection& connection, std::size_t side, bool is_blocked);
+
   // --- events ---
+  void on_tcp_timer(std::uint32_t target, std::uint32_t generation);
   void on_deliver(std::uint32_t target, std::uint32_t generation);
   void on_datagram_arrives(NodeId id);
   void on_connect_arrives(std::uint32_t slot, std::uint32_t generation);
@@ -129,6 +135,15 @@ class Internet {
   void release_if_done(Connection& connection);
   static void clear_pipe(Pipe& pipe, bool keep_arrived = false);
   void retransmit(Connection& connection, std::size_t side);
+
+  // tcp_timers.cc
+  void expect_acknowledgement(Connection& connection, std::size_t side);
+  void hear(Connection& connection, std::size_t side);
+  void confirm_arrival(Connection& connection, std::size_t side);
+  void repeat_unanswered(Connection& connection, std::size_t side);
+  bool probe(Connection& connection, std::size_t side);
+  void arm_timer(Connection& connection, std::size_t side);
+  void fire_timer(Connection& connection, std::size_t side);
 
   Kernel& kernel_;
   const RandomSource random_;

@@ -81,8 +81,10 @@ Result<std::size_t> SimStream::write_some(std::span<const Bytes> pieces, Time de
 
     ENSURE(pipe.writer == nullptr);
     pipe.writer = Fiber::current();
+    internet_.set_blocked(connection_, side_, true);
     const Wake wake = park(deadline);
     pipe.writer = nullptr;
+    internet_.set_blocked(connection_, side_, false);
 
     if (wake == Wake::ready) [[likely]]
       continue;
@@ -103,6 +105,31 @@ Result<> SimStream::shutdown_write() {
 void SimStream::reset() {
   if (!host_.severed) internet_.abort(connection_, side_);
 }
+
+void SimStream::set_timers(const TcpTimers& timers) {
+  if (!host_.severed) internet_.set_timers(connection_, side_, timers);
+}
+
+Result<> SimStream::await_break() {
+  const Half& half = connection_.half[side_];
+  Pipe& pipe = connection_.pipe[1 - side_];
+  while (!half.broken && !half.aborted) {
+    if (refused(host_)) return Error(Errc::cancelled);
+    ENSURE(pipe.reader == nullptr);
+    pipe.reader = Fiber::current();
+    const Wake wake = park(no_deadline);
+    pipe.reader = nullptr;
+    if (wake == Wake::cancelled) return Error(Errc::cancelled);
+  }
+  return {};
+}
+
+TcpBreak SimStream::kind_of_break() const {
+  if (connection_.half[side_].has_timed_out()) return TcpBreak::timeout;
+  return connection_.pipe[1 - side_].ended ? TcpBreak::reset_after_end : TcpBreak::reset;
+}
+
+void SimStream::reset_at_close() { connection_.half[side_].resets_at_close = true; }
 
 Result<std::unique_ptr<Stream>> SimListener::accept(Time deadline) {
   for (;;) {

@@ -11,11 +11,12 @@
 #include "runtime/name_checker.h"
 #include "runtime/network.h"
 #include "runtime/sync.h"
+#include "runtime/tcp_control.h"
 #include "sim/network/internet.h"
 
 namespace faultline::sim {
 
-class SimStream final : public Stream {
+class SimStream final : public Stream, public ControlledStream, private TcpControl {
  public:
   SimStream(Internet& internet, Connection& connection, std::size_t side);
   ~SimStream() override;
@@ -27,8 +28,14 @@ class SimStream final : public Stream {
   bool peer_has_ended() override;
   const Endpoint& local() const override { return connection_.half[side_].local; }
   const Endpoint& peer() const override { return connection_.half[1 - side_].local; }
+  TcpControl* tcp_control() override { return this; }
 
  private:
+  void set_timers(const TcpTimers& timers) override;
+  Result<> await_break() override;
+  TcpBreak kind_of_break() const override;
+  void reset_at_close() override;
+
   Internet& internet_;
   Host& host_;
   Connection& connection_;

@@ -83,6 +83,7 @@ void Internet::send_segment(Connection& connection, std::size_t side, Segment se
   Pipe& pipe = connection.pipe[side];
   segment.arrives = pipe.link->arrival(pipe, kernel_.now, bytes);
   pipe.segments.push(segment);
+  if (connection.half[side].timed) expect_acknowledgement(connection, side);
   schedule_delivery(connection, side);
 }
 
@@ -115,7 +116,7 @@ void Internet::on_deliver(std::uint32_t target, std::uint32_t generation) {
     return;
   }
 
-  if (to.machine_lost) {
+  if (to.machine_lost || to.has_timed_out()) {
     const bool was_reset = pipe.segments.back().kind == Segment::Kind::reset;
     clear_pipe(pipe);
     if (!was_reset) send_reset(connection, 1 - side, true);
@@ -129,6 +130,8 @@ void Internet::on_deliver(std::uint32_t target, std::uint32_t generation) {
     pipe.segments.pop();
     if (!apply(connection, side, segment)) break;
   }
+  if (to.timed) hear(connection, 1 - side);
+  if (connection.half[side].timed && !to.broken) confirm_arrival(connection, side);
   if (pipe.arrived != before)
     kernel_.record(to.host, TraceKind::deliver, connection.serial, pipe.arrived - before);
   if (kernel_.tap.on_arrival) kernel_.tap.on_arrival(flow_of(connection, side), pipe.arrived);
@@ -211,6 +214,7 @@ void Internet::acknowledge(Connection& connection, std::size_t side) {
   Pipe& pipe = connection.pipe[side];
   pipe.acknowledgement_held = false;
   pipe.acknowledged = pipe.taken;
+  if (pipe.writer != nullptr) set_blocked(connection, side, true);
   // As on Linux, a writer is not woken for every free byte. It waits until half of the window is
   // free.
   if (pipe.writer != nullptr && pipe.free_bytes() * 2 >= pipe.window) wake(*pipe.writer);
@@ -253,7 +257,7 @@ void Internet::close(Connection& connection, std::size_t side, bool injected) {
   if (kernel_.tap.on_close) kernel_.tap.on_close(flow_of(connection, side));
   if (!half.broken) {
     half.injected = injected;
-    if (connection.pipe[1 - side].readable() > 0) {
+    if (connection.pipe[1 - side].readable() > 0 || half.resets_at_close) {
       send_reset(connection, side, injected);
     } else if (!half.write_shut) {
       shut_write(connection, side);

@@ -30,13 +30,13 @@ struct Handlers {
   Timers timers{scheduler};
   Futexes futexes{scheduler};
   KernelWaits kernel_waits{scheduler};
-  Polls polls{scheduler};
   Processes processes{scheduler, container, hardware, timers, futexes};
   Signals signals{scheduler, processes};
   DataDirectory data{env, container, scheduler, changed};
   FileNames names{scheduler, container, data};
   Relay relay{env, changed};
   Sockets sockets{env, scheduler, container, relay};
+  Polls polls{scheduler, sockets.tcp()};
   Transfers transfers{scheduler, container, on_line, hardware, timers, data, sockets};
 
   template <class Part>

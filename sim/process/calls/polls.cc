@@ -13,7 +13,7 @@ Time deadline_after_ms(const Thread& thread, int timeout_ms) {
 
 // Sets `revents` of each entry, and adds the files without events to `wait`. Returns whether any
 // `revents` has changed.
-bool poll_now(const Process& process, std::vector<pollfd>& entries, Wait& wait) {
+bool poll_now(const Process& process, const Tcp& tcp, std::vector<pollfd>& entries, Wait& wait) {
   std::vector<Descriptor> files;
   std::vector<pollfd> borrowed;
   for (const pollfd& entry : entries) {
@@ -24,7 +24,8 @@ bool poll_now(const Process& process, std::vector<pollfd>& entries, Wait& wait) 
 
   bool has_changed = false;
   for (std::size_t i = 0; i < entries.size(); ++i) {
-    const short events = entries[i].fd >= 0 && !files[i] ? short{POLLNVAL} : borrowed[i].revents;
+    short events = entries[i].fd >= 0 && !files[i] ? short{POLLNVAL} : borrowed[i].revents;
+    if ((events & POLLHUP) != 0 && tcp.has_error(files[i])) events |= POLLERR;
     if (std::exchange(entries[i].revents, events) != events) has_changed = true;
     if (events == 0 && files[i]) wait.files.push_back({std::move(files[i]), entries[i].events});
   }
@@ -84,7 +85,7 @@ Outcome Polls::poll_entries(Thread& thread, Address address, unsigned count, Wai
   std::vector<pollfd> entries(count);
   const std::size_t bytes = entries.size() * sizeof(pollfd);
   if (!thread.tracee.read(address, entries.data(), bytes)) return -EFAULT;
-  if (poll_now(*thread.process, entries, wait) &&
+  if (poll_now(*thread.process, tcp_, entries, wait) &&
       !thread.tracee.write(address, entries.data(), bytes))
     return -EFAULT;
 
@@ -148,7 +149,7 @@ Outcome Polls::select_sets(Thread& thread, int count, const std::array<Address, 
     for (int file = 0; file < count; ++file) {
       if ((word_of(file) >> file % 64 & 1) != 0) entries.push_back({file, asked[index], 0});
     }
-    poll_now(*thread.process, entries, wait);
+    poll_now(*thread.process, tcp_, entries, wait);
 
     std::ranges::fill(set, 0);
     for (const pollfd& entry : entries) {
@@ -171,27 +172,41 @@ Outcome Polls::epoll_wait(Thread& thread, int set, Address events, int capacity,
   return epoll_pwait(thread, set, events, capacity, timeout_ms, 0);
 }
 
-Outcome Polls::epoll_pwait(Thread& thread, int set, Address, int capacity, int timeout_ms,
+Outcome Polls::epoll_pwait(Thread& thread, int set, Address events, int capacity, int timeout_ms,
                            Address mask) {
-  return poll_epoll_set(thread, set, capacity,
+  return poll_epoll_set(thread, set, events, capacity,
                         poll_wait(thread, deadline_after_ms(thread, timeout_ms), mask));
 }
 
-Outcome Polls::epoll_pwait2(Thread& thread, int set, Address, int capacity, Address timeout,
+Outcome Polls::epoll_pwait2(Thread& thread, int set, Address events, int capacity, Address timeout,
                             Address mask) {
   const auto [error, deadline, is_wall] = scheduler_.timeout_at(thread, timeout);
-  return error != 0 ? error
-                    : poll_epoll_set(thread, set, capacity, poll_wait(thread, deadline, mask));
+  return error != 0
+             ? error
+             : poll_epoll_set(thread, set, events, capacity, poll_wait(thread, deadline, mask));
 }
 
-Outcome Polls::poll_epoll_set(Thread& thread, int set, int capacity, Wait wait) {
+Outcome Polls::poll_epoll_set(Thread& thread, int set, Address events, int capacity, Wait wait) {
   scheduler_.step();
   if (const std::optional<long> result = check_signalfds(thread, wait)) return *result;
 
   Descriptor file = thread.process->borrow(set);
-  if (!file || capacity <= 0 || file.is_ready(POLLIN)) return Native{};
+  if (!file || capacity <= 0) return Native{};
+  if (file.is_ready(POLLIN))
+    return tcp_.has_errors() ? take_events_with_errors(thread, file, events) : Native{};
   wait.files.push_back({std::move(file), POLLIN});
   return wait;
+}
+
+Outcome Polls::take_events_with_errors(Thread& thread, const Descriptor& set, Address events) {
+  const long count = thread.tracee.carry_out();
+  if (count <= 0) return count;
+
+  std::vector<epoll_event> taken(static_cast<std::size_t>(count));
+  const std::size_t bytes = std::span(taken).size_bytes();
+  if (!thread.tracee.read(events, taken.data(), bytes)) return -EFAULT;
+  tcp_.add_errors(set, taken);
+  return thread.tracee.write(events, taken.data(), bytes) ? count : -EFAULT;
 }
 
 }  // namespace faultline::sim::process

@@ -5,6 +5,7 @@
 // ready.
 #pragma once
 
+#include "sim/process/network/tcp.h"
 #include "sim/process/scheduler.h"
 
 namespace faultline::sim::process {
@@ -17,7 +18,7 @@ std::optional<long> check_signalfds(Thread& thread, Wait& wait);
 
 class Polls {
  public:
-  explicit Polls(Scheduler& scheduler) : scheduler_(scheduler) {}
+  Polls(Scheduler& scheduler, Tcp& tcp) : scheduler_(scheduler), tcp_(tcp) {}
 
   Outcome poll(Thread& thread, Address entries, unsigned count, int timeout_ms);
   Outcome ppoll(Thread& thread, Address entries, unsigned count, Address timeout, Address mask);
@@ -35,9 +36,11 @@ class Polls {
   Outcome poll_entries(Thread& thread, Address address, unsigned count, Wait wait);
   Outcome select_sets(Thread& thread, int count, const std::array<Address, 3>& addresses,
                       Wait wait);
-  Outcome poll_epoll_set(Thread& thread, int set, int capacity, Wait wait);
+  Outcome poll_epoll_set(Thread& thread, int set, Address events, int capacity, Wait wait);
+  Outcome take_events_with_errors(Thread& thread, const Descriptor& set, Address events);
 
   Scheduler& scheduler_;
+  Tcp& tcp_;
 };
 
 }  // namespace faultline::sim::process

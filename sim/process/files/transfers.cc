@@ -139,7 +139,7 @@ Outcome Transfers::receive(Thread& thread, OpenFile from, const Message& message
   std::optional<long> result;
   if (S_ISFIFO(mode)) result = timers_.read(thread, from.file, from.status, message.regions);
   if (S_ISSOCK(mode) && thread.call->progress == 0)
-    result = sockets_.before_receive(from.file, from.status);
+    result = sockets_.before_receive(thread, from.file, from.status, message);
   if (result) return *result;
 
   const std::size_t total = total_size(message.regions);
@@ -174,8 +174,8 @@ bool Transfers::takes_bytes(const OpenFile& to) const {
   return S_ISREG(to.status.st_mode) && data_.holds(to.status);
 }
 
-Outcome Transfers::take_bytes(const OpenFile& to, std::string bytes,
-                              std::optional<off_t> position, std::span<const Region> origin) {
+Outcome Transfers::take_bytes(const OpenFile& to, std::string bytes, std::optional<off_t> position,
+                              std::span<const Region> origin) {
   scheduler_.cost().on_work();
   scheduler_.step();
   if (S_ISREG(to.status.st_mode)) return data_.write(to.file, std::move(bytes), position, origin);
@@ -260,10 +260,11 @@ Outcome Transfers::recvfrom(Thread& thread, int file, Address buffer, std::size_
 Outcome Transfers::recvmsg(Thread& thread, int file, Address header, int flags) {
   OpenFile from(thread, file);
   if (!S_ISSOCK(from.status.st_mode)) return Native{};
-  // Only a call that takes several attempts needs its buffers.
-  return receive(
-      thread, std::move(from),
-      (flags & MSG_WAITALL) != 0 ? message_at(thread.tracee, header, flags) : Message{{}, flags});
+  // Most calls go to the kernel, so the supervisor need not read their buffers.
+  const Tcp::Socket tcp = sockets_.tcp().find(from.status);
+  const bool needs_buffers = (flags & MSG_WAITALL) != 0 || (tcp && !tcp->late_bytes.empty());
+  return receive(thread, std::move(from),
+                 needs_buffers ? message_at(thread.tracee, header, flags) : Message{{}, flags});
 }
 
 // Linux looks at the timeout only after a message has arrived. Here it is ignored.
@@ -382,7 +383,8 @@ Outcome Transfers::sendfile(Thread& thread, int to, int from, Address position, 
   // After EINVAL, programs fall back to read() and write().
   if (takes_bytes(target) || S_ISSOCK(source.status.st_mode)) return -EINVAL;
   if (S_ISREG(target.status.st_mode))
-    return write_regular_file(target, [&] { return send_from(thread, source, position, size, call); });
+    return write_regular_file(target,
+                              [&] { return send_from(thread, source, position, size, call); });
 
   scheduler_.step();
   if (sockets_.is_tcp(target.status) && thread.call->progress == 0) {
@@ -397,13 +399,14 @@ Outcome Transfers::sendfile(Thread& thread, int to, int from, Address position, 
   });
 }
 
-Outcome Transfers::splice(Thread& thread, int from, Address from_position, int to, Address to_position,
-                          std::size_t size, unsigned flags) {
+Outcome Transfers::splice(Thread& thread, int from, Address from_position, int to,
+                          Address to_position, std::size_t size, unsigned flags) {
   scheduler_.step();
   OpenFile source(thread, from);
   OpenFile target(thread, to);
   if (S_ISSOCK(source.status.st_mode)) {
-    if (const std::optional<long> error = sockets_.before_receive(source.file, source.status))
+    if (const std::optional<long> error =
+            sockets_.before_receive(thread, source.file, source.status, {}))
       return *error;
   }
 
@@ -459,7 +462,8 @@ Outcome Transfers::copy_file_range(Thread& thread, int from, Address from_positi
   const off_t distance = std::abs(offset_at(thread.tracee, target.file, to_position) - begin);
   const bool overlaps = source.status.st_ino == target.status.st_ino &&
                         std::cmp_less(distance, size) && distance < source.status.st_size - begin;
-  return overlaps ? -EINVAL : copy_to_disk(thread, source, from_position, target, to_position, size);
+  return overlaps ? -EINVAL
+                  : copy_to_disk(thread, source, from_position, target, to_position, size);
 }
 
 }  // namespace faultline::sim::process

@@ -42,7 +42,7 @@ class Transfers {
                  std::size_t size, unsigned flags);
   Outcome tee(Thread& thread, int from, int to, std::size_t size, unsigned flags);
   Outcome copy_file_range(Thread& thread, int from, Address from_position, int to,
- Address to_position, std::size_t size, unsigned flags);
+                          Address to_position, std::size_t size, unsigned flags);
 
   /// Delivers the last line of each output, if it lacks a final newline.
   void finish_output();
@@ -70,7 +70,7 @@ class Transfers {
   /// Returns whether the supervisor consumes the bytes itself with take_bytes().
   bool takes_bytes(const OpenFile& to) const;
   Outcome take_bytes(const OpenFile& to, std::string bytes, std::optional<off_t> position,
- std::span<const Region> origin = {});
+                     std::span<const Region> origin = {});
   long write_regular_file(const OpenFile& to, const std::function<long()>& write);
   /// Lets the kernel pass on up to `size` bytes of `from`, which may be on the simulated disk.
   /// `position` is the call's pointer to an offset. `send` takes a size, and makes the call.

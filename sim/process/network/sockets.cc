@@ -108,7 +108,7 @@ Outcome Sockets::getsockname(Thread& thread, int number, Address address, Addres
 Outcome Sockets::getpeername(Thread& thread, int number, Address address, Address size) {
   const Tcp::Socket tcp = look_up(thread, number).second;
   if (!tcp) return Native{};
-  if (tcp->state != TcpSocket::State::connected) return -ENOTCONN;
+  if (tcp->state != TcpSocket::State::connected || tcp->is_over()) return -ENOTCONN;
   return put_sized(thread.tracee, address, size, tcp->peer.raw(tcp->family).bytes());
 }
 
@@ -124,9 +124,10 @@ Outcome Sockets::setsockopt(Thread& thread, int number, int level, int name, Add
   return tcp ? Tcp::set_option(thread, *tcp, level, name, {value, size}) : Native{};
 }
 
-std::optional<long> Sockets::before_receive(const Descriptor& file, const struct stat& status) {
+std::optional<long> Sockets::before_receive(const Thread& thread, const Descriptor& file,
+                                            const struct stat& status, const Message& message) {
   const Tcp::Socket tcp = tcp_.find(status);
-  return tcp ? Tcp::before_receive(*tcp, file) : std::nullopt;
+  return tcp ? Tcp::before_receive(thread, *tcp, file, message) : std::nullopt;
 }
 
 std::optional<Outcome> Sockets::before_send(Thread& thread, const Descriptor& file,

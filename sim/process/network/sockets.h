@@ -42,7 +42,8 @@ class Sockets {
   bool is_tcp(const struct stat& status) const { return tcp_.find(status) != nullptr; }
   /// These two functions return nothing if the kernel should make the transfer. With MSG_DONTWAIT,
   /// a returned Outcome is always a plain result.
-  std::optional<long> before_receive(const Descriptor& file, const struct stat& status);
+  std::optional<long> before_receive(const Thread& thread, const Descriptor& file,
+                                     const struct stat& status, const Message& message);
   std::optional<Outcome> before_send(Thread& thread, const Descriptor& file,
                                      const struct stat& status, const Message& message);
 

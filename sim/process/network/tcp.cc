@@ -1,46 +1,22 @@
-// Implements the life cycle of a connecting TCP socket, from socket() to the errors of a broken
-// connection.
+// Implements the life cycle of a connecting TCP socket, from socket() to its connection.
 #include "sim/process/network/tcp.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <sys/epoll.h>
-#include <sys/ioctl.h>
 
-#include <csignal>
+#include <algorithm>
 #include <fstream>
 #include <set>
 
 namespace faultline::sim::process {
 namespace {
 
-// The kernel doubles this size. A Unix socket is not writable while more than a quarter of the
-// doubled size is unread.
-constexpr int send_buffer_bytes = 100 * 1024;
 constexpr std::size_t filling_bytes = send_buffer_bytes / 2 + 1024;
 
 int errno_of_connect(const Error& error) {
   if (error == Errc::timed_out) return ETIMEDOUT;
   return error == Errc::unreachable ? EHOSTUNREACH : ECONNREFUSED;
-}
-
-void fail_connect(TcpSocket& socket, int error) {
-  socket.state = TcpSocket::State::failed;
-  socket.error = error;
-  socket.far_end = {};
-}
-
-bool has_hung_up(const Descriptor& file) { return (file.poll(0) & POLLHUP) != 0; }
-
-/// For a connection within the program, sets ECONNRESET if the peer's close would have caused a TCP
-/// reset.
-void notice_local_reset(TcpSocket& socket, const Descriptor& file) {
-  TcpSocket::LocalEnd* peer = socket.peer_end.get();
-  if (peer == nullptr || peer->has_sent_reset || !has_hung_up(file)) return;
-
-  // The Unix socket has an error of its own if its peer was closed with unread data.
-  peer->has_sent_reset = file.socket_option(SOL_SOCKET, SO_ERROR) != 0 || peer->resets_on_close;
-  if (peer->has_sent_reset) socket.error = ECONNRESET;
 }
 
 }  // namespace
@@ -79,6 +55,7 @@ Tcp::Socket Tcp::add_socket(const Descriptor& file, int family) {
   set_send_buffer(file);
 
   Socket socket = sockets_[inode] = std::make_shared<TcpSocket>();
+  socket->inode = inode;
   socket->family = family;
   socket->local = SocketAddress::any(family);
   if (sockets_.size() > sockets_before_cleanup_ + 64) forget_closed_sockets();
@@ -220,93 +197,32 @@ long Tcp::begin_connect(const Socket& socket, const Descriptor& file, const RawA
   socket->state = TcpSocket::State::connecting;
   fill(file);
   if (is_own && ports_.contains(peer->port)) {
-    fail_connect(*socket, ECONNREFUSED);
+    socket->fail_connect(ECONNREFUSED);
   } else {
     relay_.spawn(
         [this, socket, to = Endpoint{host ? machine_.hosts[*host] : "localhost", peer->port}] {
-          dial(*socket, to);
+          dial(socket, to);
         });
   }
   return 0;
 }
 
-void Tcp::dial(TcpSocket& socket, const Endpoint& peer) {
+void Tcp::dial(const Socket& socket, const Endpoint& peer) {
+  const Duration wanted = socket->wanted_timers().user_timeout;
+  const Duration timeout =
+      wanted > Duration{} ? std::min(wanted, connect_timeout) : connect_timeout;
   const Result<std::unique_ptr<Stream>> stream =
-      env_.network.connect(peer, env_.clock.now() + connect_timeout);
+      env_.network.connect(peer, env_.clock.now() + timeout);
   relay_.notify();
-  if (socket.state != TcpSocket::State::connecting) return;
-  if (!stream) return fail_connect(socket, errno_of_connect(stream.error()));
+  if (socket->state != TcpSocket::State::connecting) return;
+  if (!stream) return socket->fail_connect(errno_of_connect(stream.error()));
 
   // The peer sees the port that the simulated network has chosen.
-  const std::optional<SocketAddress> bound = SocketAddress::of(RawAddress::local_of(socket.real));
-  if (!bound || bound->port == 0) socket.local.port = (*stream)->local().port;
-  socket.state = TcpSocket::State::connected;
-  drain(socket.far_end);
-  relay_.carry(socket, **stream);
-}
-
-Outcome Tcp::shutdown(TcpSocket& socket, const Descriptor& file, int how) {
-  using enum TcpSocket::State;
-  if (how < SHUT_RD || how > SHUT_RDWR) return -EINVAL;
-  if (socket.state == closed || socket.state == failed) return -ENOTCONN;
-  if (socket.state == connecting) {
-    fail_connect(socket, ECONNRESET);
-    return 0;
-  }
-
-  if (socket.state == listening) {
-    if (how != SHUT_WR) ::shutdown(file.number(), SHUT_RDWR);
-    close_listeners();
-    return 0;
-  }
-  if (how != SHUT_RD) socket.has_shut_down_writing = true;
-  return Native{};
-}
-
-std::optional<long> Tcp::before_receive(TcpSocket& socket, const Descriptor& file) {
-  if (socket.state == TcpSocket::State::closed || socket.state == TcpSocket::State::listening)
-    return -ENOTCONN;
-  notice_local_reset(socket, file);
-  if (socket.error == 0) return std::nullopt;
-
-  // Data that arrived before a reset can still be read.
-  int unread = 0;
-  ::ioctl(file.number(), FIONREAD, &unread);
-  return unread == 0 ? std::optional(-take_error(socket, file)) : std::nullopt;
-}
-
-std::optional<Outcome> Tcp::before_send(Thread& thread, TcpSocket& socket, const Descriptor& file,
-                                        const Message& message) {
-  using enum TcpSocket::State;
-  if (socket.state == closed || socket.state == listening) {
-    if ((message.flags & MSG_FASTOPEN) != 0) return -EOPNOTSUPP;
-    if ((message.flags & MSG_NOSIGNAL) == 0)
-      ::tgkill(thread.process->id, thread.tracee.id(), SIGPIPE);
-    return -EPIPE;
-  }
-  if (socket.state == connecting) {
-    if (!file.is_blocking() || (message.flags & MSG_DONTWAIT) != 0) return -EAGAIN;
-    return wait_for_file(thread, Descriptor(::dup(file.number())), POLLOUT);
-  }
-  if (socket.error != 0) return -take_error(socket, file);
-
-  TcpSocket::LocalEnd* peer = socket.peer_end.get();
-  if (peer == nullptr || peer->has_sent_reset || socket.has_shut_down_writing || !has_hung_up(file))
-    return std::nullopt;
-  if (message.regions.empty()) return std::nullopt;
-
-  // After an orderly close the first send succeeds, and the peer responds with a reset.
-  const int error = take_error(socket, file);
-  peer->has_sent_reset = true;
-  return error != 0 ? -error
-                    : static_cast<long>(
-                          std::min<std::size_t>(total_size(message.regions), send_buffer_bytes));
-}
-
-int Tcp::take_error(TcpSocket& socket, const Descriptor& file) {
-  notice_local_reset(socket, file);
-  const int pair_error = file.socket_option(SOL_SOCKET, SO_ERROR);
-  return socket.error != 0 ? std::exchange(socket.error, 0) : pair_error;
+  const std::optional<SocketAddress> bound = SocketAddress::of(RawAddress::local_of(socket->real));
+  if (!bound || bound->port == 0) socket->local.port = (*stream)->local().port;
+  socket->state = TcpSocket::State::connected;
+  drain(socket->far_end);
+  carry(socket, **stream);
 }
 
 }  // namespace faultline::sim::process

@@ -17,15 +17,23 @@
 // validates both.
 #pragma once
 
+#include <sys/epoll.h>
+
 #include <deque>
 #include <map>
 #include <memory>
+#include <span>
+#include <vector>
 
 #include "sim/process/container/container.h"
 #include "sim/process/network/relay.h"
 #include "sim/process/network/socket_calls.h"
 
 namespace faultline::sim::process {
+
+/// The kernel doubles this size. A Unix socket is not writable while more than a quarter of the
+/// doubled size is unread.
+inline constexpr int send_buffer_bytes = 100 * 1024;
 
 struct TcpSocket : RelayedSocket {
   enum class State : std::uint8_t { closed, listening, connecting, connected, failed };
@@ -49,11 +57,19 @@ struct TcpSocket : RelayedSocket {
     if (own_end) own_end->resets_on_close = resets;
   }
 
+  void fail_connect(int connect_error) {
+    state = State::failed;
+    error = connect_error;
+    far_end = {};
+  }
+  /// Returns the timers that `options` ask for.
+  TcpTimers wanted_timers() const;
+
+  ino_t inode = 0;  // Of the program's end.
   int family = AF_INET;
   State state = State::closed;
   /// If set, the next connect() reports the earlier attempt's success.
   bool has_unreported_connect = false;
-  bool has_shut_down_writing = false;
   SocketAddress local{};
   SocketAddress peer{};
   Descriptor real{};  // The real TCP socket, created on first use.
@@ -87,11 +103,19 @@ class Tcp {
   long bind(Thread& thread, TcpSocket& socket, const RawAddress& address);
   Outcome connect(Thread& thread, const Socket& socket, int number, Descriptor file,
                   const RawAddress& address);
+
+  // --- tcp_endings.cc ---
   Outcome shutdown(TcpSocket& socket, const Descriptor& file, int how);
   /// These two functions return nothing if the transfer should proceed.
-  static std::optional<long> before_receive(TcpSocket& socket, const Descriptor& file);
+  static std::optional<long> before_receive(const Thread& thread, TcpSocket& socket,
+                                            const Descriptor& file, const Message& message);
   static std::optional<Outcome> before_send(Thread& thread, TcpSocket& socket,
                                             const Descriptor& file, const Message& message);
+  /// The Unix socket does not poll the error of a broken connection, so these three add it.
+  bool has_error(const Descriptor& file) const;
+  bool has_errors();
+  /// `events` have come from the epoll set `set`.
+  void add_errors(const Descriptor& set, std::span<epoll_event> events) const;
 
   // --- tcp_listeners.cc ---
   long listen(Thread& thread, const Socket& socket, const Descriptor& file);
@@ -118,7 +142,8 @@ class Tcp {
   void forget_closed_sockets();
   long renew(Thread& thread, TcpSocket& socket, int number, const Descriptor& file);
   long begin_connect(const Socket& socket, const Descriptor& file, const RawAddress& address);
-  void dial(TcpSocket& socket, const Endpoint& peer);
+  void dial(const Socket& socket, const Endpoint& peer);
+  void carry(const Socket& socket, Stream& stream);
   static int take_error(TcpSocket& socket, const Descriptor& file);
   static void fill(const Descriptor& file);
   static void drain(const Descriptor& file);
@@ -144,6 +169,8 @@ class Tcp {
   // These members change, and exist only in memory.
   std::map<ino_t, Socket> sockets_;  // The sockets, keyed by the inode of the program's end.
   std::size_t sockets_before_cleanup_ = 0;
+  std::vector<Socket> broken_;  // These may have an error that the program has not taken.
+  std::uint64_t error_checks_ = 0;
   std::map<std::uint16_t, Port> ports_;
   EphemeralPorts ephemeral_;
 };

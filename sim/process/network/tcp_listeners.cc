@@ -154,7 +154,7 @@ void Tcp::take_stream(std::unique_ptr<Stream> stream) {
                                 SocketAddress::of(stream->peer(), machine_));
   socket->far_end = Descriptor(ends[1]);
   set_send_buffer(socket->far_end);
-  relay_.spawn([this, socket, stream = std::move(stream)] { relay_.carry(*socket, *stream); });
+  relay_.spawn([this, socket, stream = std::move(stream)] { carry(socket, *stream); });
   relay_.notify();
 }
 

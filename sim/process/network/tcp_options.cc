@@ -1,5 +1,5 @@
-// The options of TCP sockets. Linux checks and stores them. Timeouts, SO_LINGER and the options
-// about addresses have an effect, but the simulated network has no use for the others.
+// The options of TCP sockets. Linux checks and stores them. Timeouts, keep-alive, SO_LINGER and the
+// options about addresses have an effect, but the simulated network has no use for the others.
 #include <netinet/tcp.h>
 
 #include <algorithm>
@@ -35,6 +35,24 @@ long apply_option(const Descriptor& socket, int level, int name, const std::stri
 
 }  // namespace
 
+// The defaults do not come from the real kernel, whose settings may differ between machines.
+TcpTimers TcpSocket::wanted_timers() const {
+  const auto given = [this](int level, int name) {
+    int value = 0;
+    const auto found = options.find({level, name});
+    if (found != options.end() && found->second.size() >= sizeof value)
+      std::memcpy(&value, found->second.data(), sizeof value);
+    return value;
+  };
+
+  TcpTimers wanted{.keeps_alive = given(SOL_SOCKET, SO_KEEPALIVE) != 0,
+                   .user_timeout = given(IPPROTO_TCP, TCP_USER_TIMEOUT) * 1ms};
+  if (const int seconds = given(IPPROTO_TCP, TCP_KEEPIDLE)) wanted.idle = seconds * 1s;
+  if (const int seconds = given(IPPROTO_TCP, TCP_KEEPINTVL)) wanted.interval = seconds * 1s;
+  if (const int count = given(IPPROTO_TCP, TCP_KEEPCNT)) wanted.probes = count;
+  return wanted;
+}
+
 // The thread makes the socket, so that it belongs to the container's network.
 long Tcp::make_real(Thread& thread, TcpSocket& socket) {
   if (socket.real) return 0;
@@ -57,6 +75,7 @@ Outcome Tcp::set_option(Thread& thread, TcpSocket& socket, int level, int name, 
   if (const long error = apply_option(socket.real, level, name, *bytes)) return error;
 
   socket.options[{level, name}] = *bytes;
+  if (socket.control != nullptr) socket.control->set_timers(socket.wanted_timers());
   if (level == SOL_SOCKET && name == SO_LINGER) {
     const linger given = thread.tracee.get<linger>(value.address).value_or(linger{});
     socket.reset_on_close(given.l_onoff != 0 && given.l_linger == 0);
@@ -86,6 +105,7 @@ Outcome Tcp::get_option(Thread& thread, TcpSocket& socket, const Descriptor& fil
     if (socket.state == TcpSocket::State::connecting) bytes[0] = TCP_SYN_SENT;
     if (socket.state == TcpSocket::State::connected)
       bytes[0] = file.is_ready(POLLRDHUP) ? TCP_CLOSE_WAIT : TCP_ESTABLISHED;
+    if (socket.is_over()) bytes[0] = TCP_CLOSE;
   }
   return put_sized(thread.tracee, value, size, {bytes, length});
 }
