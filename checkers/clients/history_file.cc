@@ -56,6 +56,11 @@ static void list_fields(const JsonFields& json, RealTimeRules& it) {
   json("appends_only", it.appends_only);
 }
 
+static void list_fields(const JsonFields& json, ResetToEnd& it) {
+  json("group", it.group)("process", it.process)("partition", it.partition);
+  json("from", it.from)("to", it.to)("at", it.at);
+}
+
 static void list_fields(const JsonFields& json, LogPromises& it) {
   json("idempotent_processes", it.idempotent_processes)("retention", it.retention);
   json("claims", it.claims)("require_final_reads", it.require_final_reads);
@@ -69,6 +74,8 @@ static void list_fields(const JsonFields& json, LogPromises& it) {
   json("linearizable", it.linearizable)("real_time", it.real_time);
   json("has_all_commits", it.has_all_commits)("generations_restart", it.generations_restart);
   json("read_uncommitted_processes", it.read_uncommitted_processes);
+  json("offsets_retention", it.offsets_retention)("producer_expiration", it.producer_expiration);
+  json("resets", it.resets)("unfenced_processes", it.unfenced_processes);
 }
 
 static void list_fields(const JsonFields& json, MeasureBound& it) {

@@ -25,6 +25,7 @@
 #include <vector>
 
 #include "checkers/history.h"
+#include "checkers/log/reset_to_end.h"
 #include "checkers/verdict.h"
 
 namespace faultline::checkers {
@@ -146,6 +147,9 @@ struct LogPromises {
   /// Whether records with the same key and producer must be stored in the order in which they were
   /// sent.
   bool key_order = false;
+  /// Processes that send without idempotence. Nothing fences a send of theirs that has timed out,
+  /// so it may land after later ones.
+  std::vector<std::int32_t> unfenced_processes{};
   /// A polling consumer must receive the next record within this time.
   std::optional<Duration> recency_bound{};
   /// While clients send to a partition, it must accept a write within this time.
@@ -168,6 +172,15 @@ struct LogPromises {
   /// Whether a group's generations and member epochs may begin again, as when Kafka replaces an
   /// empty group. Equal numbers then prove nothing, unless both members go on using them.
   bool generations_restart = false;
+  /// The shortest time after which the offsets of a group without subscribers expire
+  /// (offsets.retention.minutes). If it is unset, they never do.
+  std::optional<Duration> offsets_retention{};
+  /// The shortest time after which a partition forgets an idle producer
+  /// (producer.id.expiration.ms). If it is unset, it never does.
+  std::optional<Duration> producer_expiration{};
+  /// What a member skips in one of these is `lost-by-group`, provided that its position was deleted
+  /// or its group could have no offset.
+  std::vector<ResetToEnd> resets{};
   Dependencies dependencies = Dependencies::none;
   /// If set, each partition must be linearizable.
   std::optional<LinearizabilityRules> linearizable{};

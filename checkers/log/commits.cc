@@ -8,13 +8,14 @@
 // Suppose that a fetch returns offset X, although a commit C of a higher offset ended before the
 // fetch began. C was lost unless a commit of X may have taken effect after C began. To decide this,
 // the checker needs only two facts: which higher commit began last, and how late a commit of X may
-// have taken effect. Each takes one lookup.
+// have taken effect. Each takes one lookup. A fetch may also find nothing if C has expired.
 #include <algorithm>
 #include <iterator>
 #include <limits>
 #include <map>
 #include <tuple>
 
+#include "checkers/log/expiry.h"
 #include "checkers/log/log_rules.h"
 
 namespace faultline::checkers {
@@ -243,7 +244,10 @@ class Commits {
       const LogOperation& by = history_.operations[lost->second];
       if (explained_until(attempts, record.offset, fetch) >= std::int64_t{by.invoke_index})
         continue;
-      report_lost(index, record, {lost->first, lost->second}, group);
+      const bool has_expired =
+          record.offset == no_offset &&
+          expiry_.is_possible(group, record.partition, by.invoked, fetch.completed);
+      if (!has_expired) report_lost(index, record, {lost->first, lost->second}, group);
     }
   }
 
@@ -291,6 +295,7 @@ class Commits {
 
   const LogCheck& check_;
   const LogHistory& history_;
+  const OffsetExpiry expiry_{check_};
   // The highest commit for each (partition, group, generation).
   std::map<std::tuple<std::uint32_t, std::uint32_t, std::int32_t>, Commit> highest_;
   // The newest generation of each group, and the rebalance that started it.

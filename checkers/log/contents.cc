@@ -7,6 +7,7 @@
 #include <set>
 #include <string_view>
 
+#include "checkers/log/expiry.h"
 #include "checkers/log/final_polls.h"
 #include "checkers/log/log_rules.h"
 
@@ -329,6 +330,7 @@ class Contents {
   }
 
   void find_duplicates() {
+    const ProducerExpiry expiry(check_);
     std::vector<LogModel::Conflict> elsewhere;
     for (const LogModel::Conflict& conflict : model_.conflicts) {
       if (model_.values[conflict.value_row].offset_row != conflict.offset_row)
@@ -359,7 +361,10 @@ class Contents {
                 part::Operation{conflict.operation})};
       };
 
-      if (must_not_repeat(value)) {
+      const auto [lower, higher] = std::minmax(
+          value.offset_row, conflict.offset_row,
+          [&](auto a, auto b) { return model_.offsets[a].offset < model_.offsets[b].offset; });
+      if (must_not_repeat(value) && !expiry.is_possible_between(lower, higher)) {
         found_.add_failure(anomaly::duplicate, describe_it);
       } else {
         found_.add(anomaly::duplicate, describe_it);

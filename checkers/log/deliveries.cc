@@ -11,6 +11,7 @@
 #include <set>
 #include <vector>
 
+#include "checkers/log/expiry.h"
 #include "checkers/log/log_rules.h"
 
 namespace faultline::checkers {
@@ -19,12 +20,17 @@ namespace {
 
 class Deliveries {
  public:
-  Deliveries(const LogCheck& check, const std::string& group)
+  Deliveries(const LogCheck& check, const std::string& group,
+             const std::vector<ExplainedReset>& resets)
       : check_(check),
         history_(check.history),
         group_(group),
         first_(check.model.values.size()),
-        commits_(history_.partitions.size()) {}
+        commits_(history_.partitions.size()) {
+    for (const ExplainedReset& reset : resets) {
+      if (reset.group == group) resets_.push_back(&reset);
+    }
+  }
 
   void run(bool at_most_once) {
     for (std::uint32_t i = 0; i < history_.operations.size(); ++i) {
@@ -51,16 +57,22 @@ class Deliveries {
   }
 
   /// Reports and counts the records of the final reads that the group committed past but never
-  /// polled. Requires: run() has been called.
-  Loss count_skipped() const {
+  /// polled. With `only_resets`, a record counts as lost only if a member has jumped over it.
+  /// Requires: run() has been called.
+  Loss count_skipped(bool only_resets) const {
     Loss loss;
+    if (only_resets && resets_.empty()) return loss;
     for (std::uint32_t p = 0; p < commits_.size(); ++p) {
       const std::uint32_t read = check_.model.overview.partitions[p].final_read;
       if (read == no_row) continue;
       for (auto [r, end] = history_.polled_range(history_.operations[read]); r < end; ++r) {
         const LogRecord& record = history_.records[r];
-        if (record.partition.value() == p && record.offset >= deleted_below(p))
+        if (record.partition.value() != p || record.offset < deleted_below(p)) continue;
+        if (only_resets && reset_over(record) == nullptr) {
+          ++loss.records;
+        } else {
           count(record, check_.model.value_rows[r], "", loss);
+        }
       }
     }
     return loss;
@@ -99,6 +111,22 @@ class Deliveries {
     std::uint32_t operation = no_row;
     std::int64_t offset = no_offset;
   };
+
+  const ExplainedReset* reset_over(const LogRecord& record) const {
+    const auto found = std::ranges::find_if(resets_, [&](const ExplainedReset* reset) {
+      return reset->skips(record.partition, record.offset);
+    });
+    return found == resets_.end() ? nullptr : *found;
+  }
+
+  Sentence reset_text(const LogRecord& record) const {
+    const ExplainedReset* const reset = reset_over(record);
+    if (reset == nullptr) return {};
+    const char* reason = "the group had no offset";
+    if (reset->from != no_offset) reason = "its position had been deleted";
+    if (reset->has_expired) reason = "the group's offset had expired";
+    return say("; {} had reset to the end, because {}", part::Process{reset->process}, reason);
+  }
 
   const RetentionPolicy* compaction_of(std::uint32_t partition) const {
     for (const RetentionPolicy& policy : check_.promises.retention) {
@@ -171,10 +199,11 @@ class Deliveries {
           .subject = history_.subject(record.partition.value()),
           .witness = {writer == no_row ? commit.operation : writer, commit.operation},
           .sentence = say("group {} never processed value {} at offset {} of {}{}, and {} has "
-                          "committed offset {}",
+                          "committed offset {}{}",
                           group_, part::Value{record.value}, part::Offset{record.offset},
                           history_.partitions[record.partition.value()], fate,
-                          part::Operation{commit.operation}, part::Offset{commit.offset}),
+                          part::Operation{commit.operation}, part::Offset{commit.offset},
+                          reset_text(record)),
           .also_about = {{"group", group_}}};
     });
   }
@@ -182,6 +211,7 @@ class Deliveries {
   const LogCheck& check_;
   const LogHistory& history_;
   const std::string& group_;
+  std::vector<const ExplainedReset*> resets_;
   std::vector<Sight> first_;                 // The group's first poll that returned each value.
   std::vector<std::vector<Sight>> commits_;  // The group's commits for each partition, in order.
 };
@@ -189,17 +219,19 @@ class Deliveries {
 }  // namespace
 
 Loss check_deliveries(const LogCheck& check) {
+  const std::vector<ExplainedReset> resets = explained_resets(check);
   Loss loss;
   for (const std::string& group : check.history.groups) {
     const bool at_least_once = std::ranges::count(check.promises.at_least_once_groups, group) > 0;
     const bool at_most_once = std::ranges::count(check.promises.at_most_once_groups, group) > 0;
     const bool exactly_once = std::ranges::count(check.promises.exactly_once_groups, group) > 0;
     if (!at_least_once && !at_most_once && !exactly_once) continue;
-    Deliveries deliveries(check, group);
+    Deliveries deliveries(check, group, resets);
     deliveries.run(at_most_once);
-    // A record that a pipeline has left in the log is `never-processed`.
-    if (at_least_once) loss += deliveries.count_skipped();
-    if (at_least_once || exactly_once) loss += deliveries.count_deleted();
+    if (!at_least_once && !exactly_once) continue;
+    // Any other record that a pipeline has left in the log is `never-processed`.
+    loss += deliveries.count_skipped(/*only_resets=*/!at_least_once);
+    loss += deliveries.count_deleted();
   }
   return loss;
 }

@@ -3,9 +3,11 @@
 //
 // Sends are ordered by invocation, even if they overlap, because a pipelining producer requested
 // them in that order. The check compares only neighbours among the records whose position is known.
+// A send that may land late has to follow the earlier ones, but no later one has to follow it.
 #include <algorithm>
 #include <tuple>
 
+#include "checkers/log/expiry.h"
 #include "checkers/log/log_rules.h"
 
 namespace faultline::checkers {
@@ -23,6 +25,11 @@ struct Sent {
   auto stream() const { return std::tie(process, partition, key); }
   auto sort_key() const { return std::tie(process, partition, key, operation, record); }
 };
+
+bool may_land_late(const LogCheck& check, const LogOperation& send) {
+  return send.told() == Outcome::indefinite &&
+         std::ranges::contains(check.promises.unfenced_processes, send.process);
+}
 
 }  // namespace
 
@@ -45,13 +52,25 @@ void find_reordered_keys(const LogCheck& check) {
   std::sort(all.begin(), all.end(),
             [](const Sent& a, const Sent& b) { return a.sort_key() < b.sort_key(); });
 
-  for (std::size_t i = 1; i < all.size(); ++i) {
-    const Sent& before = all[i - 1];
-    const Sent& after = all[i];
-    if (before.stream() != after.stream()) continue;
+  const ProducerExpiry expiry(check);
+  const Sent* settled = nullptr;  // The last record that cannot land late.
+  for (const Sent& after : all) {
+    const Sent* const previous = settled;
+    if (!may_land_late(check, history.operations[after.operation])) settled = &after;
+    if (previous == nullptr || previous->stream() != after.stream()) continue;
+
+    const Sent& before = *previous;
     const LogModel::Value& first = model.values[before.value_row];
     const LogModel::Value& second = model.values[after.value_row];
     if (first.first_index < second.first_index) continue;
+    const LogOperation& earlier = history.operations[before.operation];
+    const bool was_pending =
+        earlier.told() != Outcome::ok ||
+        earlier.completion_index > history.operations[after.operation].invoke_index;
+    const std::uint32_t base = model.partition_base[after.partition];
+    if (was_pending && expiry.is_possible_around(model.by_index[base + second.first_index],
+                                                 model.by_index[base + first.first_index]))
+      continue;
 
     check.found.add(anomaly::key_reordered, [&] {
       return Finding{.subject = history.subject(after.partition),

@@ -18,6 +18,7 @@
 #include <string_view>
 
 #include "checkers/flat_index.h"
+#include "checkers/log/expiry.h"
 #include "checkers/log/log_rules.h"
 
 namespace faultline::checkers {
@@ -114,6 +115,8 @@ class OrderCheck {
         model_(check.model),
         promises_(check.promises),
         found_(check.found),
+        resets_(explained_resets(check)),
+        producer_expiry_(check),
         processes_(check.model.overview.processes) {
     for (std::uint32_t p = 0; p < check.required_from.size(); ++p) {
       const auto begin = model_.by_index.begin() + model_.partition_base[p];
@@ -338,7 +341,14 @@ class OrderCheck {
     const std::uint32_t required =
         internal && has_no_holes_[partition] ? 0 : first_required_index_[partition];
     const std::uint32_t skipped = std::max(from.index + 1, required);
-    if (skipped < to.index)
+    if (skipped >= to.index) return;
+
+    const auto covers = [&](const ExplainedReset& reset) {
+      return reset.process == history_.operations[to.operation].process &&
+             reset.skips(PartitionIndex(partition), model_.at_index(partition, skipped).offset) &&
+             model_.at_index(partition, to.index - 1).offset < reset.to;
+    };
+    if (internal || std::ranges::none_of(resets_, covers))
       report_skip(internal ? anomaly::int_poll_skip : anomaly::poll_skip, from, to,
                   model_.at_index(partition, skipped));
   }
@@ -346,6 +356,12 @@ class OrderCheck {
   void compare_sends(const Position& from, const Position& to) {
     const bool internal = from.operation == to.operation;
     if (to.index <= from.index) {
+      // Sends that do not overlap keep their order whatever the partition has forgotten.
+      const std::uint32_t base =
+          model_.partition_base[history_.records[to.record].partition.value()];
+      if (internal && producer_expiry_.is_possible_around(model_.by_index[base + to.index],
+                                                          model_.by_index[base + from.index]))
+        return;
       report(internal ? anomaly::int_nonmonotonic_send : anomaly::nonmonotonic_send, "sent",
              "lies before it", from, to);
     } else if (internal && to.index > from.index + 1) {
@@ -409,6 +425,8 @@ class OrderCheck {
   const LogModel& model_;
   const LogPromises& promises_;
   FindingList& found_;
+  const std::vector<ExplainedReset> resets_;
+  const ProducerExpiry producer_expiry_;
   // The index of the first required record in each partition.
   std::vector<std::uint32_t> first_required_index_;
   // Whether the records of one poll are adjacent even below that index.

@@ -6,8 +6,10 @@
 // reads reveal its outcome. A record can count as left out only if it is between the group's first
 // polled record and its last committed record.
 #include <algorithm>
+#include <map>
 #include <tuple>
 
+#include "checkers/log/expiry.h"
 #include "checkers/log/log_rules.h"
 
 namespace faultline::checkers {
@@ -23,6 +25,7 @@ class Processing {
     std::vector<Reach> reach(history_.partitions.size());
     for (std::uint32_t i = 0; i < history_.operations.size(); ++i) {
       const LogOperation& operation = history_.operations[i];
+      note_missing_offsets(operation);
       if (operation.kind != OperationKind::txn || operation.outcome == Outcome::fail) continue;
       if (history_.details_of(operation).group == group_ && !was_passed_over(i))
         add(i, operation, reach);
@@ -49,6 +52,26 @@ class Processing {
     std::uint32_t end = 0;
     std::uint32_t last_operation = no_row;
   };
+
+  void note_missing_offsets(const LogOperation& fetch) {
+    if (fetch.kind != OperationKind::offset_fetch || fetch.outcome != Outcome::ok ||
+        history_.details_of(fetch).group != group_)
+      return;
+    for (const LogRecord& record : history_.records_of(fetch)) {
+      if (record.offset == no_offset) found_nothing_[record.partition].push_back(&fetch);
+    }
+  }
+
+  // Returns whether the group began the partition anew between the two transactions, because its
+  // offset had expired.
+  bool follows_expiry(const By& by, PartitionIndex partition) {
+    const LogOperation& once = history_.operations[by.once];
+    return std::ranges::any_of(found_nothing_[partition], [&](const LogOperation* fetch) {
+      return once.invoke_index < fetch->invoke_index &&
+             fetch->completion_index < history_.operations[by.twice].invoke_index &&
+             expiry_.is_possible(group_, partition, once.invoked, fetch->completed);
+    });
+  }
 
   // Returns whether the transaction evidently aborted: none of its records was ever read, and a
   // final read_committed read went past one of them.
@@ -90,15 +113,18 @@ class Processing {
     const LogModel::Value& value = check_.model.values[static_cast<std::size_t>(&by - by_.data())];
     // If the log holds several copies of the value, each copy must be processed.
     if (value.first_index != value.last_index) return;
-    check_.found.add(anomaly::processed_twice, [&] {
-      return Finding{.subject = history_.subject(value.partition),
-                     .witness = {by.once, by.twice},
-                     .sentence = say("value {} of {} was processed for group {} by {} and again by "
-                                     "{}, and both were committed",
-                                     part::Value{value.value}, history_.partitions[value.partition],
-                                     history_.groups[group_], part::Operation{by.once},
-                                     part::Operation{by.twice}),
-                     .also_about = {{"group", history_.groups[group_]}}};
+    const bool has_expired = follows_expiry(by, PartitionIndex(value.partition));
+    check_.found.add(has_expired ? anomaly::redelivered : anomaly::processed_twice, [&] {
+      return Finding{
+          .subject = history_.subject(value.partition),
+          .witness = {by.once, by.twice},
+          .sentence =
+              say("value {} of {} was processed for group {} by {} and again by "
+                  "{}, and both were committed{}",
+                  part::Value{value.value}, history_.partitions[value.partition],
+                  history_.groups[group_], part::Operation{by.once}, part::Operation{by.twice},
+                  has_expired ? "; the group's offset had expired in between" : ""),
+          .also_about = {{"group", history_.groups[group_]}}};
     });
   }
 
@@ -110,6 +136,12 @@ class Processing {
         offset.offset < check_.required_from[partition])
       return;
     if (value.writer == no_row || !check_.model.committed[value.writer]) return;
+    // What a member has skipped by its own choice is `lost-by-group`.
+    const auto skips_it = [&](const ExplainedReset& reset) {
+      return reset.skips(PartitionIndex(partition), offset.offset) &&
+             reset.group == history_.groups[group_];
+    };
+    if (std::ranges::any_of(resets_, skips_it)) return;
 
     check_.found.add(anomaly::never_processed, [&] {
       return Finding{.subject = history_.subject(partition),
@@ -126,6 +158,9 @@ class Processing {
   const LogCheck& check_;
   const LogHistory& history_;
   const std::uint32_t group_;
+  const OffsetExpiry expiry_{check_};
+  const std::vector<ExplainedReset> resets_ = explained_resets(check_);
+  std::map<PartitionIndex, std::vector<const LogOperation*>> found_nothing_;  // The fetches.
   std::vector<By> by_;  // The transactions that processed each value row.
 };
 

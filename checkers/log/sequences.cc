@@ -10,6 +10,7 @@
 #include <tuple>
 
 #include "base/sequence.h"
+#include "checkers/log/expiry.h"
 #include "checkers/log/log_rules.h"
 
 namespace faultline::checkers {
@@ -92,7 +93,13 @@ void add(const LogCheck& check, std::string_view name, std::string_view what, co
   });
 }
 
-void find_repeated(const LogCheck& check, std::vector<Numbered> all) {
+bool may_be_forgotten(const LogCheck& check, const ProducerExpiry& expiry, const Numbered& before,
+                      const Numbered& after) {
+  return expiry.is_possible_between(check.model.offset_rows[before.record],
+                                    check.model.offset_rows[after.record]);
+}
+
+void find_repeated(const LogCheck& check, const ProducerExpiry& expiry, std::vector<Numbered> all) {
   std::sort(all.begin(), all.end(), [](const Numbered& a, const Numbered& b) {
     return a.number() != b.number() ? a.number() < b.number() : a.offset < b.offset;
   });
@@ -102,6 +109,7 @@ void find_repeated(const LogCheck& check, std::vector<Numbered> all) {
     if (!first_repetition) continue;
     const std::vector<LogRecord>& records = check.history.records;
     const bool is_copy = records[all[i].record].value == records[all[i - 1].record].value;
+    if (is_copy && may_be_forgotten(check, expiry, all[i - 1], all[i])) continue;
     add(check, anomaly::sequence_repeated,
         is_copy ? "the same record twice"
                 : "two different records have one number, as when a producer id is given out twice",
@@ -113,10 +121,12 @@ void find_repeated(const LogCheck& check, std::vector<Numbered> all) {
 
 void find_sequence_errors(const LogCheck& check) {
   const std::vector<Numbered> all = numbered_records(check);
+  const ProducerExpiry expiry(check);
   for (std::size_t i = 1; i < all.size(); ++i) {
     const Numbered& before = all[i - 1];
     const Numbered& after = all[i];
     if (before.stream() != after.stream() || before.epoch < after.epoch) continue;
+    if (may_be_forgotten(check, expiry, before, after)) continue;
     if (before.epoch > after.epoch) {
       add(check, anomaly::zombie_append, "an append of a producer that had been fenced", before,
           after);
@@ -135,7 +145,7 @@ void find_sequence_errors(const LogCheck& check) {
     }
   }
 
-  find_repeated(check, all);
+  find_repeated(check, expiry, all);
 }
 
 }  // namespace faultline::checkers

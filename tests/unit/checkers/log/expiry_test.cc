@@ -1,0 +1,249 @@
+// Each excuse of the log checker for an expiry, a reset or a late send, beside the nearest history
+// that has the same symptom without its cause.
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <random>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "catch2.h"
+#include "checkers/history.h"
+#include "checkers/log/check_log.h"
+#include "checkers/rules.h"
+
+using namespace faultline;
+using namespace faultline::checkers;
+
+namespace {
+
+// Records operations of the group "g" on one partition. The record at offset N has the value N + 1.
+class TimedHistory {
+ public:
+  TimedHistory() { recorder_.partition("t-0"); }
+
+  static LogRecord record(std::int64_t offset) { return {PartitionIndex(0), offset, offset + 1}; }
+  Time now() const { return now_; }
+  void wait(Duration time) { now_ += time; }
+
+  void join(std::int32_t process, std::int32_t generation) {
+    const std::vector<LogRecord> all{record(no_offset)};
+    finish(recorder_.invoke_positioning(OperationKind::subscribe, process, now_, all), -1);
+    const OperationId id = recorder_.invoke_listing(OperationKind::rebalance, process, now_);
+    recorder_.set_group(id, "g", generation);
+    recorder_.complete_listing(id, now_, Outcome::ok, all);
+  }
+  /// With `is_empty`, the commit shows only that the member is there.
+  void commit(std::int32_t process, std::int32_t generation, std::int64_t offset,
+              bool is_empty = false) {
+    const std::vector<LogRecord> offsets(is_empty ? 0 : 1, record(offset));
+    finish(recorder_.invoke_positioning(OperationKind::commit, process, now_, offsets), generation);
+  }
+  void fetch(std::int32_t process, std::int64_t offset) {
+    const OperationId id = recorder_.invoke_listing(OperationKind::offset_fetch, process, now_);
+    recorder_.set_group(id, "g");
+    recorder_.complete_listing(id, now_, Outcome::ok, std::vector{record(offset)});
+  }
+  void send(const LogRecord& sent, Outcome outcome = Outcome::ok) {
+    const RecordAttributes keyed{.key = 7};
+    const OperationId id =
+        recorder_.invoke_send(9, now_, std::span(&sent, 1), std::span(&keyed, 1));
+    const std::int64_t offset = outcome == Outcome::ok ? sent.offset : no_offset;
+    recorder_.complete_send(id, now_, outcome, std::span(&offset, 1));
+  }
+  void process(std::int32_t process, std::int64_t offset) {
+    const OperationId id = recorder_.invoke_txn(process, now_, {});
+    recorder_.set_group(id, "g");
+    recorder_.complete_txn(id, now_, Outcome::ok, {}, std::vector{record(offset)});
+    commit(process, -1, offset + 1);
+  }
+  void read_all(const std::vector<LogRecord>& records,
+                const std::vector<RecordAttributes>& known = {}) {
+    const OperationId id = recorder_.invoke_poll(8, now_, /*final_read=*/true);
+    recorder_.set_exact_end(id, PartitionIndex(0), records.back().offset + 1);
+    recorder_.complete_poll(id, now_, Outcome::ok, records, {}, known);
+  }
+
+  /// Returns the names of the findings in alphabetical order. A failure has a "!".
+  std::string found(const LogPromises& promises) const {
+    std::vector<std::string> names;
+    for (const AnomalyCount& count : check_run_log(recorder_.history(), promises).counts)
+      names.push_back(count.anomaly + (count.failure ? "! " : " "));
+    std::ranges::sort(names);
+
+    std::string text;
+    for (const std::string& name : names) text += name;
+    return text;
+  }
+
+ private:
+  void finish(OperationId id, std::int32_t generation) {
+    recorder_.set_group(id, "g", generation);
+    recorder_.complete(id, now_, Outcome::ok);
+  }
+
+  HistoryRecorder recorder_;
+  Time now_ = Time{} + 1s;
+};
+
+LogPromises with_expiries() {
+  LogPromises promises;
+  promises.tolerated.emplace_back(anomaly::lost_by_group);
+  promises.tolerated.emplace_back(anomaly::redelivered);
+  promises.offsets_retention = 60s;
+  promises.producer_expiration = 60s;
+  return promises;
+}
+
+}  // namespace
+
+TEST_CASE("expiry: a fetch may find nothing only after the retention, and never an older offset") {
+  const auto found = [](Duration away, std::int64_t offset, const LogPromises& promises) {
+    TimedHistory history;
+    history.join(1, 1);
+    history.commit(1, 1, 3);
+    history.commit(1, 1, 5);
+    history.wait(away);
+    history.join(1, 3);
+    history.fetch(1, offset);
+    return history.found(promises);
+  };
+
+  CHECK(found(60s, no_offset, with_expiries()).empty());
+  CHECK(found(59s, no_offset, with_expiries()) == "lost-commit! ");
+  CHECK(found(60s, 3, with_expiries()) == "lost-commit! ");
+  CHECK(found(60s, no_offset, {}) == "lost-commit! ");
+}
+
+TEST_CASE("expiry: a missing offset is excused exactly if a coordinator could have let it expire") {
+  int excused = 0;
+  constexpr int seeds = 400;
+  for (int seed = 0; seed < seeds; ++seed) {
+    std::mt19937 random(static_cast<std::uint32_t>(seed));
+    LogPromises promises = with_expiries();
+    const bool is_classic = random() % 2 == 0;
+    if (!is_classic) promises.member_epoch_groups = {"g"};
+
+    // The member is in the group from each join to its last commit in that generation.
+    TimedHistory history;
+    std::int32_t generation = 1;
+    history.join(1, generation);
+    history.commit(1, generation, 5);
+    const Time committed = history.now();
+    bool could_expire = false;
+    for (auto steps = random() % 5; steps > 0; --steps) {
+      const Duration time = 1s * static_cast<std::int64_t>(1 + random() % 80);
+      history.wait(time);
+      if (random() % 2 == 0) {
+        could_expire |= (is_classic ? time : history.now() - committed) >= 60s;
+        history.join(1, generation += 2);
+      }
+      history.commit(1, generation, 0, /*is_empty=*/true);
+    }
+    history.fetch(1, no_offset);
+    history.commit(1, generation, 0, /*is_empty=*/true);
+    history.wait(1s);
+    history.commit(1, generation, 0, /*is_empty=*/true);
+
+    INFO("seed " << seed);
+    CHECK(history.found(promises) == (could_expire ? "" : "lost-commit! "));
+    excused += could_expire ? 1 : 0;
+  }
+  CHECK(excused > seeds / 10);
+  CHECK(excused < seeds * 9 / 10);
+}
+
+TEST_CASE("expiry: a pipeline may process a record again only after its offset has expired") {
+  const auto found = [](Duration away, bool finds_nothing) {
+    TimedHistory history;
+    history.send(TimedHistory::record(0));
+    history.process(1, 0);
+    history.wait(away);
+    history.fetch(2, finds_nothing ? no_offset : 1);
+    history.process(2, 0);
+    LogPromises promises = with_expiries();
+    promises.exactly_once_groups = {"g"};
+    return history.found(promises);
+  };
+
+  CHECK(found(60s, true) == "redelivered ");
+  CHECK(found(59s, true) == "lost-commit! processed-twice! ");
+  CHECK(found(60s, false) == "processed-twice! ");
+}
+
+TEST_CASE("resets: a member may skip only from a deleted position, and only up to where it went") {
+  TimedHistory history;
+  for (std::int64_t offset = 0; offset < 5; ++offset) history.send(TimedHistory::record(offset));
+  history.process(1, 0);
+  history.process(1, 4);
+  history.read_all({TimedHistory::record(2), TimedHistory::record(3), TimedHistory::record(4)});
+  const auto found = [&](std::optional<ResetToEnd> reset) {
+    LogPromises promises = with_expiries();
+    promises.exactly_once_groups = {"g"};
+    promises.retention = {{.partition = PartitionIndex(0), .log_start = 2, .deleted_below = 2}};
+    if (reset) promises.resets = {*reset};
+    return history.found(promises);
+  };
+  const std::string violation = "lost-by-group never-processed! poll-skip! ";
+  const Time at = history.now() + 1s;
+
+  CHECK(found(ResetToEnd{"g", 1, PartitionIndex(0), 1, 4, at}) == "lost-by-group ");
+  CHECK(found(std::nullopt) == violation);
+  CHECK(found(ResetToEnd{"g", 1, PartitionIndex(0), 2, 4, at}) == violation);
+  CHECK(found(ResetToEnd{"g", 1, PartitionIndex(0), 1, 3, at}) == violation);
+  CHECK(found(ResetToEnd{"g", 1, PartitionIndex(0), no_offset, 4, at}) == violation);
+}
+
+TEST_CASE("expiry: a retry may be appended again only after its producer was idle for the time") {
+  const auto found = [](Duration idle, bool writes_meanwhile) {
+    TimedHistory history;
+    history.send(TimedHistory::record(0), Outcome::indefinite);
+    std::vector<LogRecord> log{TimedHistory::record(0)};
+    std::vector<RecordAttributes> numbers{{.producer = 1, .sequence = 0, .epoch = 0}};
+    history.wait(idle / 2);
+    if (writes_meanwhile) {
+      history.send(log.emplace_back(TimedHistory::record(1)));
+      numbers.push_back({.producer = 1, .sequence = 1, .epoch = 0});
+    }
+    history.wait(idle / 2);
+    log.push_back({PartitionIndex(0), std::ssize(log), log.front().value});
+    numbers.push_back({.producer = 1, .sequence = 0, .epoch = 0});
+    history.read_all(log, numbers);
+
+    LogPromises promises = with_expiries();
+    promises.idempotent_processes = {9};
+    return history.found(promises);
+  };
+
+  CHECK(found(60s, false) == "duplicate ");
+  CHECK(found(58s, false) == "duplicate! sequence-repeated! ");
+  CHECK(found(60s, true) == "duplicate! sequence-out-of-order! sequence-repeated! ");
+}
+
+TEST_CASE("key order: only a send without idempotence that has timed out may land late") {
+  // The three values are sent in the order 1, 2, 3, and the second send times out.
+  const auto found = [](const std::vector<std::int64_t>& order, bool is_idempotent) {
+    std::vector<LogRecord> log;
+    log.reserve(order.size());
+    for (const std::int64_t value : order)
+      log.push_back({PartitionIndex(0), std::ssize(log), value});
+    TimedHistory history;
+    for (const std::int64_t value : {1, 2, 3})
+      history.send(*std::ranges::find(log, value, &LogRecord::value),
+                   value == 2 ? Outcome::indefinite : Outcome::ok);
+    history.read_all(log);
+
+    LogPromises promises;
+    promises.key_order = true;
+    promises.indefinite_in_order = false;
+    if (!is_idempotent) promises.unfenced_processes = {9};
+    return history.found(promises);
+  };
+
+  CHECK(found({1, 3, 2}, false).empty());
+  CHECK(found({1, 3, 2}, true) == "key-reordered! ");
+  CHECK(found({2, 1, 3}, false) == "key-reordered! ");
+  CHECK(found({3, 1, 2}, false) == "key-reordered! nonmonotonic-send! ");
+}
