@@ -4,6 +4,7 @@
 #include <set>
 #include <string_view>
 
+#include "broker/coordinator/trace_points.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/replica/replicas.h"
 
@@ -30,6 +31,10 @@ void trace_note(const CoordinatorHost& host, const group::Note& note) {
     case group::Note::migrated:
       return trace.emit(group_migrated,
                         {{"group", note.group_id}, {"generation", note.number}, {"to", note.text}});
+    case group::Note::offsets_expired:
+      return trace.emit(trace_offsets_expired,
+                        {{"group", note.group_id}, {"offsets", note.number}});
+    case group::Note::expired: return trace.emit(trace_group_expired, {{"group", note.group_id}});
     case group::Note::over_budget:
       return host.replicas.limit_refusals().note(host.env, write_limits::groups, note.group_id);
     case group::Note::too_large:

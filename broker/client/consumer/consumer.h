@@ -115,6 +115,12 @@ class Consumer {
     allows_new_leader_ = std::move(allows);
   }
 
+  /// `jumped` is called whenever "latest" has become an offset, with the position before or -1. It
+  /// must not suspend.
+  using JumpListener =
+      std::function<void(const TopicPartition&, std::int64_t from, std::int64_t to)>;
+  void on_jump_to_end(JumpListener jumped) { jumped_ = std::move(jumped); }
+
  private:
   struct Partition {
     std::optional<Position> target;  // A requested position that is not yet resolved to an offset.
@@ -153,6 +159,7 @@ class Consumer {
 
   Polled take(std::size_t records_max);
   Position reset_position() const;
+  void arrive(Partition& partition, const TopicPartition& name, std::int64_t offset);
   Partition* still_asked(const TopicPartition& partition, std::uint64_t assignment);
   void fail(Partition& partition, const TopicPartition& name, ClientError error);
 
@@ -185,6 +192,7 @@ class Consumer {
   std::uint64_t last_assignment_ = 0;
   std::optional<ClientError> retrying_;
   std::function<bool()> allows_new_leader_;  // This callback may be empty.
+  JumpListener jumped_;                      // So may this one.
   Time poll_ends_{};
   Condition arrived_;
   TaskGroup tasks_;

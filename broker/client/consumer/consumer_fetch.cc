@@ -109,8 +109,7 @@ void Consumer::prepare(const TopicPartition& name, std::uint64_t assignment) {
     partition = still_asked(name, assignment);
     if (partition == nullptr) return;
     if (offset) {
-      partition->position = *offset;
-      partition->target.reset();
+      arrive(*partition, name, *offset);
     } else {
       error = offset.error();
     }
@@ -124,6 +123,13 @@ void Consumer::prepare(const TopicPartition& name, std::uint64_t assignment) {
   partition->preparing = false;
   if (error.has_value() && !error->is_cancelled()) fail(*partition, name, *std::move(error));
   arrived_.notify_all();
+}
+
+void Consumer::arrive(Partition& partition, const TopicPartition& name, std::int64_t offset) {
+  const bool is_at_end = partition.target && partition.target->kind == Position::Kind::latest;
+  if (is_at_end && jumped_) jumped_(name, partition.position, offset);
+  partition.position = offset;
+  partition.target.reset();
 }
 
 /// Converts `target` to an offset. If no record is at or after a target time, returns the latest
@@ -160,8 +166,7 @@ ClientResult<> Consumer::resolve_positions(Time deadline) {
     const std::int64_t offset = TRY(resolve(name, *partition->target, deadline));
     partition = still_asked(name, assignment);
     if (partition == nullptr || !partition->target.has_value()) continue;
-    partition->position = offset;
-    partition->target.reset();
+    arrive(*partition, name, offset);
   }
   return {};
 }

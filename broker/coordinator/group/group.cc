@@ -107,6 +107,7 @@ void Group::expire(GroupContext& context) {
       classic && !has_members() ? classic->state_since_ms() : INT64_MIN;
 
   std::optional<std::set<std::string>> in_use;
+  const auto before = std::ssize(offsets.entries());
   for (auto at = offsets.entries().begin(); at != offsets.entries().end();) {
     const auto& [partition, entry] = *at++;
     if (!entry.pending.empty()) continue;
@@ -121,7 +122,12 @@ void Group::expire(GroupContext& context) {
     if (!in_use->contains(partition.topic)) delete_offset(context, partition);
   }
 
-  if (!has_members() && promised.empty() && offsets.entries().empty()) delete_all(context);
+  if (const auto expired = before - std::ssize(offsets.entries()); expired > 0)
+    context.note(Note::offsets_expired, expired);
+
+  if (has_members() || !promised.empty() || !offsets.entries().empty()) return;
+  if (classic || consumer) context.note(Note::expired, 0);
+  delete_all(context);
 }
 
 void Group::delete_all(GroupContext& context) {

@@ -55,7 +55,9 @@ struct Note {
     migrated,
     over_budget,
     too_large,
-    unknown_topic
+    unknown_topic,
+    offsets_expired,
+    expired
   };
   Kind kind = rebalanced;
   std::string group_id;

@@ -1,0 +1,13 @@
+// The trace points of the coordinators that code outside them listens to.
+#pragma once
+
+#include "runtime/trace_event.h"
+
+namespace faultline::coordinator {
+
+/// Offsets of a group have passed offsets.retention.minutes.
+inline constexpr TracePoint trace_offsets_expired{"group.offsets_expired", TraceLevel::info};
+/// A group without members and offsets was removed, so its generations begin again.
+inline constexpr TracePoint trace_group_expired{"group.expired", TraceLevel::info};
+
+}  // namespace faultline::coordinator
