@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "broker/coordinator/trace_points.h"
 #include "broker/log/trace_points.h"
 #include "broker/replica/trace_points.h"
 #include "harness/systems/broker/cluster/cluster_plan.h"
@@ -63,6 +64,12 @@ class BrokerDeployment final : public KafkaDeployment, public BrokerInsides {
       }
       if (traced.point != nullptr) check_retention(traced);
     });
+    world_.on_points({&coordinator::trace_offsets_expired},
+                     [this](const sim::TraceEvent&) { state_.expired.offsets = true; });
+    world_.on_points({&coordinator::trace_group_expired},
+                     [this](const sim::TraceEvent&) { state_.expired.groups = true; });
+    world_.on_points({&ProducersExpired::point},
+                     [this](const sim::TraceEvent&) { state_.expired.producers = true; });
 
     if (state_.has_invariants) {
       world_.on_points({&ProducersExpired::point}, [this](const sim::TraceEvent& traced) {

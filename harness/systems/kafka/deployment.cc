@@ -116,11 +116,12 @@ void KafkaDeployment::settle() {
 }
 
 void KafkaDeployment::catch_up() {
-  const Time deadline = after(state_->now(), catch_up_bound(run_.scenario));
+  const std::optional<Time> deadline =
+      clients_->finish(after(state_->now(), catch_up_bound(run_.scenario)));
   has_caught_up_ =
-      clients_->finish(deadline) &&
+      deadline &&
       run_.wait_until([this] { return (not_converged_ = state_->view->not_converged()).empty(); },
-                      deadline);
+                      *deadline);
 }
 
 void KafkaDeployment::check() {

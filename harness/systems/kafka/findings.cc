@@ -10,6 +10,7 @@
 #include "harness/faults/words.h"
 #include "harness/scenario/text_values.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
+#include "harness/systems/kafka/expiries.h"
 #include "harness/systems/kafka/linearizability.h"
 #include "harness/systems/kafka/omissions.h"
 #include "harness/systems/kafka/spec/like.h"
@@ -34,7 +35,6 @@ checkers::LogPromises promises_of(RunState& state) {
   promises.indefinite_in_order = false;
   promises.polls_take_turns = true;
   promises.has_all_commits = !has_applications(scenario);
-  promises.generations_restart = has_program_brokers(scenario);
 
   // A duplicate is a failure for idempotent producers, or for all producers if the scenario forbids
   // duplicates.
@@ -45,6 +45,7 @@ checkers::LogPromises promises_of(RunState& state) {
   }
 
   promises.read_uncommitted_processes = state.read_uncommitted_processes;
+  promise_expiries(state, promises);
   promise_retention(state, promises);
   promise_compaction(state, promises);
 
@@ -53,6 +54,7 @@ checkers::LogPromises promises_of(RunState& state) {
   // order whatever happens.
   promises.key_order = std::ranges::any_of(
       spec_of(scenario).producers, [](const Producer& producer) { return producer.keys > 0; });
+  if (promises.key_order) promises.unfenced_processes = state.unfenced_processes;
   promises.write_bound = spec_of(scenario).liveness.write_stall;
   if (const auto ownership = spec_of(scenario).liveness.ownership)
     promises.ownership_bound = *ownership + longest_timeouts(scenario);

@@ -116,6 +116,12 @@ bool RunState::needs_sizes() const {
   });
 }
 
+// The log start of other brokers is known only at the end, when the checker compares it.
+bool RunState::may_be_deleted(const TopicPartition& partition, std::int64_t offset) const {
+  const auto deleted = deleted_below.find(partition);
+  return !sees_inside || (deleted != deleted_below.end() && offset < deleted->second);
+}
+
 void RunState::topic_goes(const std::string& topic, const std::string& node) {
   remade.goes(topic, node);
   const auto of_topic = [&](const auto& entry) { return entry.first.topic == topic; };

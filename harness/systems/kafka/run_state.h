@@ -109,6 +109,7 @@ struct RunState : WorkloadState {
                                            Duration request_timeout) override;
   bool lists(protocol::ApiKey request) const override { return view->lists(request); }
   bool needs_sizes() const override;
+  bool may_be_deleted(const TopicPartition& partition, std::int64_t offset) const override;
   /// Returns whether the topic syncs records before it acknowledges them.
   bool syncs(const std::string& topic) const;
   std::int32_t min_insync_replicas(const std::string& topic) const;
@@ -148,6 +149,12 @@ struct RunState : WorkloadState {
   /// looks here first.
   std::map<std::string, std::map<std::string, std::string>, std::less<>> made_topics;
   SettingChanges settings;
+  /// The kinds of state that a simulated broker has reported as expired.
+  struct {
+    bool offsets = false;
+    bool groups = false;
+    bool producers = false;
+  } expired;
   SecureCluster* security = nullptr;  // This pointer is set only with `cluster.secure`.
   /// When an admin last asked for a server to become a voter, by server id. The server may become a
   /// voter for as long as the request may be in flight.

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "broker/catalog/probes.h"
+#include "broker/coordinator/trace_points.h"
 #include "broker/log/trace_points.h"
 #include "broker/replica/trace_points.h"
 #include "harness/faults/words.h"
@@ -69,6 +70,15 @@ std::optional<RunEvent> typed_event(const sim::TraceEvent& traced) {
                          : ""));
   }
 
+  // A chain has this event only if its record was among those (KafkaExplainer::focus_chain).
+  if (const auto decided = event_in<RetentionDecided>(traced)) {
+    return RunEvent{.text = fmt::format(
+                        "let the records of {} below offset {} expire, by the topic's retention",
+                        decided->directory, decided->log_start),
+                    .subjects = about::log_of(decided->directory),
+                    .weight = Weight::detail,
+                    .offsets = {decided->log_start}};
+  }
   if (const auto raised = event_in<LogStartRaised>(traced)) {
     return of_partition(
         raised->directory, false,
@@ -114,6 +124,12 @@ constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_v
     {"coordinator.unloaded", "stopped being the coordinator of {partition}"},
     {"group.rebalanced", "began generation {generation} of group {group}"},
     {"group.member_expelled", "expelled {member} from group {group}"},
+    {"group.offsets_expired",
+     "let the offsets of group {group} expire (offsets.retention.minutes)"},
+    {"group.expired", "removed group {group}, which had neither members nor offsets"},
+    {"log.producers_expired",
+     "let the producer ids of {log} expire that were idle for {age_ms} ms "
+     "(producer.id.expiration.ms)"},
     {"txn.decided", "decided the transaction of {id}: {state} in producer epoch {epoch}"},
     {"txn.completed", ""},
     {"broker.registration_refused", ""},
@@ -158,8 +174,9 @@ std::optional<RunEvent> named_event(const sim::TraceEvent& traced) {
   // The first coordinator has no predecessor.
   if (name == "coordinator.loaded" && filled("{epoch}", traced) == "0") return std::nullopt;
 
-  RunEvent event{.weight =
-                     traced.point->level == TraceLevel::error ? Weight::alarming : Weight::notable};
+  const bool is_alarming = traced.point->level == TraceLevel::error ||
+                           traced.point == &coordinator::trace_offsets_expired;
+  RunEvent event{.weight = is_alarming ? Weight::alarming : Weight::notable};
   event.text = known ? filled(std::string(phrase->second), traced)
                      : fmt::format("reported {} ({})", name, sim::format_fields(traced.fields));
 

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "broker/log/trace_points.h"
 #include "harness/faults/words.h"
 #include "harness/systems/broker/deployment.h"
 #include "harness/systems/broker/explain/explainer.h"
@@ -144,6 +145,17 @@ void add_holds(Violation& violation, const checkers::Finding& finding,
          .weight = Weight::alarming,
          .at = Time(step.from)});
   }
+}
+
+// Adds the step in which retention let the record expire that a group has lost.
+void add_expiry(Violation& violation, const checkers::Finding& finding,
+                std::span<const RunEvent> events) {
+  if (finding.anomaly != checkers::anomaly::lost_by_group || !violation.offset) return;
+  const auto expiry = std::ranges::find_if(events, [&](const RunEvent& event) {
+    return event.kind == RetentionDecided::point.name && event.is_about(finding.subject) &&
+           event.offsets.at(0) > *violation.offset;
+  });
+  if (expiry != events.end()) violation.witness.emplace_back(*expiry).weight = Weight::alarming;
 }
 
 // Adds the time spans of the witness's operations to `violation`. Returns whether any of them is a
@@ -297,6 +309,7 @@ void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& 
       is_about_operations(finding.anomaly))
     violation.witness = witness_events(finding, result.history);
   add_holds(violation, finding, result.history);
+  add_expiry(violation, finding, events);
 
   const auto want = [&](bool wanted, const Subject& subject, Weight least = Weight::routine) {
     if (wanted) violation.interests.push_back({subject, least});

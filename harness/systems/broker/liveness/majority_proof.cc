@@ -52,7 +52,7 @@ LivenessFailure CoreProof::missing_at(Time deadline) {
 
   if (!state_.run.wait_until([this] { return metadata_changed_; }, deadline))
     return {"no-metadata-change", "no topic could be created and deleted"};
-  if (!state_.run.wait_until([this] { return reads_.done; }, deadline)) {
+  if (!await_final_reads(state_.run, reads_, deadline)) {
     return {"final-reads",
             fmt::format("of {} partitions that had to make progress, {} had accepted a write and "
                         "{} were read; the last error was: {}",
@@ -62,7 +62,8 @@ LivenessFailure CoreProof::missing_at(Time deadline) {
 
   const auto in_core = [this](std::int32_t broker) { return core_.has_broker(broker); };
   state_.run.wait_until(
-      [&] { return nothing_missing(not_converged(demanded_, core_servers(), in_core)); }, deadline);
+      [&] { return nothing_missing(not_converged(demanded_, core_servers(), in_core)); },
+      deadline_after_reads(state_, reads_, deadline));
   return missing;
 }
 

@@ -134,6 +134,10 @@ class ShareGroupOperator {
       if (said.start_offset < 0) continue;
       note_share_start(state_, spec_, id, said.start_offset);
       starts_[partition] = said.start_offset;
+      if (state_.groups.are_shares_draining && said.start_offset > ledger_.drained_to[partition]) {
+        ledger_.drained_to[partition] = said.start_offset;
+        ledger_.advanced_at = state_.now();
+      }
       if (said.lag == 0) ++finished;
     }
     return finished == partitions_.size();

@@ -54,6 +54,14 @@ std::int64_t batch_limit(const Scenario& scenario, std::string_view topic) {
   return limit;
 }
 
+std::int64_t message_limit(const Scenario& scenario, std::string_view topic) {
+  std::int64_t limit = INT64_MAX;
+  for (const std::string_view text :
+       topic_values(scenario, topic, "max.message.bytes", "message.max.bytes", "1048588"))
+    limit = std::min(limit, integer_value<std::int64_t>(text).value_or(limit));
+  return limit;
+}
+
 bool syncs(const Scenario& scenario, std::string_view topic) {
   return std::ranges::all_of(
       topic_values(scenario, topic, "flush.messages", "log.flush.interval.messages", "1"),

@@ -24,6 +24,8 @@ std::vector<std::string_view> topic_values(const Scenario& scenario, std::string
 /// Returns the size of the largest batch that the topic always takes, or INT64_MAX if the scenario
 /// states no limit.
 std::int64_t batch_limit(const Scenario& scenario, std::string_view topic);
+/// Returns the lowest max.message.bytes that the topic has, which may be Kafka's default.
+std::int64_t message_limit(const Scenario& scenario, std::string_view topic);
 /// Returns whether the topic always syncs records before it acknowledges them.
 bool syncs(const Scenario& scenario, std::string_view topic);
 /// Returns the lowest min.insync.replicas that the topic has.

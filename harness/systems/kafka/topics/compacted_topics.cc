@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "harness/systems/kafka/expiries.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 
@@ -29,7 +30,7 @@ void promise_compaction(RunState& state, checkers::LogPromises& promises) {
     if (!compacts(state.scenario, partition.topic)) continue;
 
     const auto promised = [&](const std::string& key, std::string_view standard) -> Duration {
-      if (has_wrong_clocks(state.scenario)) return {};
+      if (has_wrong_server_clocks(state)) return {};
       std::int64_t ms = Duration::max() / 1ms;
       for (const std::string_view text :
            state.topic_values(partition.topic, key, "log.cleaner." + key, standard))

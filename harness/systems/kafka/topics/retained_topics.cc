@@ -4,7 +4,9 @@
 #include <set>
 
 #include "base/text.h"
+#include "harness/systems/kafka/expiries.h"
 #include "harness/systems/kafka/linearizability.h"
+#include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 
@@ -17,9 +19,37 @@ Duration age_error(const RunState& state) { return 1ms + state.clock_lag(); }
 // Returns why the history cannot show whether the topic's deletions were due, if it cannot.
 std::string retention_gap(const RunState& state, const std::string& topic) {
   if (may_lose_committed(state, topic)) return "its settings and faults may lose committed records";
-  if (retention_limits(state, topic).age && has_wrong_clocks(state.scenario))
-    return "wrong clocks change the ages of records";
+  if (retention_limits(state, topic).age && has_wrong_server_clocks(state))
+    return "wrong clocks of brokers change the ages of records";
   return {};
+}
+
+// Returns whether a broker may take the ages of the topic's records from their producers'
+// timestamps.
+bool keeps_timestamps(const RunState& state, const std::string& topic) {
+  return std::ranges::contains(state.topic_values(topic, "message.timestamp.type",
+                                                  "log.message.timestamp.type", "CreateTime"),
+                               "CreateTime");
+}
+
+// Returns the time that the timestamp of a record shows.
+Time stamped_at(const RunState& state, const checkers::LogOperation& send, std::int64_t number) {
+  const auto lag = state.timestamp_lags.find(number);
+  return lag == state.timestamp_lags.end() ? send.invoked : send.invoked - lag->second;
+}
+
+// Returns the highest age that a broker can see in a record of the topic by now.
+Duration oldest_age(const RunState& state, const std::string& topic) {
+  // Our own broker keeps a segment for this long after its last append, whatever the clocks say.
+  constexpr Duration own_grace = 5min;
+  const ClockError error = server_clock_error(state);
+  const Duration elapsed = state.now() - Time{} + age_error(state) + error.of_rate;
+  const bool has_grace = state.sees_inside && !is_like_kafka(state.scenario);
+  if (has_grace && elapsed < own_grace) return elapsed;
+
+  const auto lag = state.longest_lags.find(topic);
+  const bool lags = lag != state.longest_lags.end() && keeps_timestamps(state, topic);
+  return elapsed + error.of_steps + (lags ? lag->second : Duration{});
 }
 
 bool has_all_sizes(const RunState& state, checkers::PartitionIndex partition) {
@@ -52,14 +82,12 @@ RetentionLimits retention_limits(const RunState& state, const std::string& topic
   if (const auto bytes = setting("retention.bytes", "log.retention.bytes"); bytes >= 0)
     limits.bytes = bytes;
 
-  const Duration elapsed = state.now() - Time{} + age_error(state);
+  const Duration reach = oldest_age(state, topic);
   const std::pair<std::string_view, Duration> keys[] = {
       {"log.retention.ms", 1ms}, {"log.retention.minutes", 1min}, {"log.retention.hours", 1h}};
   for (const auto& [key, unit] : keys) {
     const std::optional<std::int64_t> count = setting("retention.ms", key);
     if (!count) continue;
-    // A broker must not believe a step of its clock, but a drifting one may run twice as fast.
-    const Duration reach = has_wrong_clocks(state.scenario) ? 2 * elapsed : elapsed;
     if (*count >= 0 && *count <= reach / unit)
       limits.age = std::min<Duration>(*count * unit, limits.age.value_or(Duration::max()));
     // A key overrides the coarser ones only if it is in force from the start.
@@ -81,12 +109,13 @@ bool has_expired_below(const RunState& state, const TopicPartition& partition,
   const checkers::LogHistory& history = state.recorder.history();
   const auto index = history.find_partition(to_string(partition));
   const Time young_since = state.now() - *limits.age + age_error(state);
+  const bool has_old_stamps = keeps_timestamps(state, partition.topic);
   for (auto send = history.operations.rbegin();
        send != history.operations.rend() && send->invoked > young_since; ++send) {
     if (send->outcome != checkers::Outcome::ok) continue;
     for (const checkers::LogRecord& record : history.sent_by(*send)) {
-      if (record.partition == index && record.offset >= from && record.offset < log_start)
-        return false;
+      if (record.partition != index || record.offset < from || record.offset >= log_start) continue;
+      if (!has_old_stamps || stamped_at(state, *send, record.value) > young_since) return false;
     }
   }
   return true;
@@ -122,8 +151,15 @@ void promise_retention(RunState& state, checkers::LogPromises& promises) {
 void add_ages_and_sizes(const RunState& state, const checkers::LogPromises& promises,
                         checkers::LogHistory& history) {
   std::set<checkers::PartitionIndex> limited;
+  std::set<checkers::PartitionIndex> lagging;
   for (const checkers::RetentionPolicy& policy : promises.retention) {
     if (policy.retention || policy.retention_bytes) limited.insert(policy.partition);
+  }
+  for (const auto& [index, partition] : history.topic_partitions) {
+    if (!state.longest_lags.contains(partition.topic) || !keeps_timestamps(state, partition.topic))
+      continue;
+    lagging.insert(index);
+    if (compacts(state.scenario, partition.topic)) limited.insert(index);
   }
   if (limited.empty()) return;
 
@@ -131,7 +167,9 @@ void add_ages_and_sizes(const RunState& state, const checkers::LogPromises& prom
   for (const checkers::LogOperation& send : history.operations) {
     for (auto [r, end] = history.sent_range(send); r < end; ++r) {
       if (!limited.contains(history.records[r].partition)) continue;
-      history.attributes[r].timestamp = send.invoked;
+      history.attributes[r].timestamp = lagging.contains(history.records[r].partition)
+                                            ? stamped_at(state, send, history.records[r].value)
+                                            : send.invoked;
       const auto bytes = state.record_bytes.find(history.records[r].value);
       if (bytes != state.record_bytes.end()) history.attributes[r].bytes = bytes->second;
     }

@@ -26,7 +26,8 @@ bool has_expired_below(const RunState& state, const TopicPartition& partition,
 /// Adds a policy for each partition whose log start has moved.
 void promise_retention(RunState& state, checkers::LogPromises& promises);
 
-/// Gives the sent records of those partitions their timestamps and sizes.
+/// Gives the sent records of those partitions their timestamps and sizes. Compacted records get
+/// their timestamps too, if a producer's clock was behind.
 void add_ages_and_sizes(const RunState& state, const checkers::LogPromises& promises,
                         checkers::LogHistory& history);
 

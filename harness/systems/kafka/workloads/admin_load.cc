@@ -56,7 +56,11 @@ class AdminLoad {
           within_run(state_.run, pauses_.between(spec_.every.low, spec_.every.high));
       if (!sleep_until(after(env_.clock.now(), wait)) || state_.stopping) return;
       const AdminAction action = actions_.pick(std::span<const AdminAction>(spec_.actions));
+      const Time began = state_.now();
       count(action, act(action));
+      // An action that has nothing to do takes no time, so without a pause the clock would stop.
+      const bool is_spinning = spec_.every.high == 0s && state_.now() == began;
+      if (is_spinning && !sleep_until(after(env_.clock.now(), 1ms))) return;
     }
   }
 

@@ -18,12 +18,21 @@ constexpr Duration between_lookups = 50ms;
 constexpr Duration final_poll_wait = 200ms;
 constexpr std::size_t monitor_bytes = 16;
 
+// The read of each partition waits for the last fetch of the one before. So the more partitions
+// there are, the shorter is that fetch. With other brokers it costs real time.
+Duration final_fetch_wait(const WorkloadState& state) {
+  constexpr Duration all_waits = 10s;
+  const Duration longest = state.sees_inside ? client::ConsumerConfig().fetch_wait_max : 10ms;
+  std::int64_t partitions = 0;
+  for (const Topic& topic : state.spec.topics) partitions += topic.partitions.high;
+  return partitions * longest <= all_waits ? longest : 1ms;
+}
+
 client::ConsumerConfig final_consumer_config(const WorkloadState& state) {
   client::ConsumerConfig config;
   config.cluster = state.cluster_config("final-reader", state.own_timeout());
   config.offset_reset = client::OffsetReset::none;
-  // The read of each partition waits for the last fetch of the one before. That costs real time.
-  if (!state.sees_inside) config.fetch_wait_max = 10ms;
+  config.fetch_wait_max = final_fetch_wait(state);
   if (!transactional_ids(state.scenario).empty())
     config.isolation = client::Isolation::read_committed;
   return config;
@@ -53,6 +62,8 @@ FinalReader::FinalReader(Env& env, WorkloadState& state, const std::string& clie
     state.idempotent_processes.push_back(process_);
   state.name_sender(number, client);
 }
+
+Duration FinalReader::fetch_wait() const { return final_fetch_wait(state_) + final_poll_wait; }
 
 bool FinalReader::failed(const client::ClientError& error) {
   state_.check_error("final-reader", error);

@@ -34,6 +34,8 @@ class FinalReader {
   /// Records the error and returns false, so that callers can write `return failed(error)`.
   bool failed(const client::ClientError& error);
 
+  /// Returns how long the reader's own long polls can delay its next records.
+  Duration fetch_wait() const;
   /// Returns whether the cluster is known to be healed. An end that stays below the client's own
   /// record then shows a loss, and no longer a deposed leader.
   virtual bool is_healed() const { return false; }

@@ -40,6 +40,9 @@ struct ShareLedger {
   std::int64_t max_locks = 0;  // The group's limit in force.
   bool must_be_empty = false;  // The operator wants to rewind the group.
   bool is_drained = false;
+  /// The highest start offsets that were reported in the drain, and when one last rose.
+  std::map<TopicPartition, std::int64_t> drained_to{};
+  Time advanced_at{};
   Time delivered_at{};  // When a member last received a record.
 };
 
@@ -72,6 +75,11 @@ struct GroupLedger {
   std::map<std::string, MemberLife> members;  // The members, keyed by node.
   /// The offsets that each group must still commit. Tracked from the moment of healing.
   std::map<std::string, std::map<TopicPartition, std::int64_t>> required;
+  /// After the healing: the offset after the highest that each group has received, how long members
+  /// have been busy with records that were new to their groups, and when that last ended.
+  std::map<std::string, std::map<TopicPartition, std::int64_t>> caught_up_to;
+  Duration catching_up_time{};
+  Time caught_up_at{};
   /// Each entry is (group, partition).
   std::set<std::pair<std::string, TopicPartition>> ever_committed;
   std::map<std::string, std::string> last_errors;  // By group or producer node.

@@ -1,6 +1,7 @@
 #include "harness/systems/kafka/workloads/member.h"
 
 #include <algorithm>
+#include <functional>
 
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/listed_requests.h"
@@ -168,6 +169,7 @@ void Member::stay(const Work& work) {
   client::GroupConsumer consumer(env_, consumer_config(), sample_config(), hooks,
                                  "member-" + std::to_string(joins_++));
   consumer_ = &consumer;
+  consumer.reader().on_jump_to_end(std::bind_front(&Member::record_reset, this));
   TaskGroup beside(env_.tasks);
   if (work.beside) beside.spawn("load.beside", work.beside);
 
@@ -177,6 +179,7 @@ void Member::stay(const Work& work) {
   while (!is_done() && (state_.stopping || env_.clock.now() < leaves)) {
     const std::size_t records_max =
         state_.stopping ? catching_up_records : static_cast<std::size_t>(spec_.batch);
+    const Time asked = state_.now();
     const client::ClientResult<client::Polled> polled =
         consumer.poll(can_pay() ? Duration{} : member_fetch_wait, records_max);
     if (!polled) {
@@ -186,8 +189,12 @@ void Member::stay(const Work& work) {
 
     if (polled->retrying.has_value()) note(*polled->retrying);
     for (const client::PartitionError& failed : polled->errors) recover(failed);
+    const Time received = state_.now();
+    const bool is_catching_up = state_.stopping;
     work.process(polled->records);
     rest(state_.stopping && !polled->records.empty() ? catching_up_pause : spec_.every);
+    if (is_catching_up)
+      note_catching_up(polled->records, std::max(asked, received - member_fetch_wait));
   }
 
   note(consumer.leave(deadline()));
@@ -293,6 +300,31 @@ void Member::recover(const client::PartitionError& failed) {
   state_.record_positioning(OperationKind::seek, process_,
                             state_.positions_in(failed.partition, next));
   consumer_->reader().seek(failed.partition, client::Position::offset(next));
+}
+
+// A broker that refuses a position which it must still have does not excuse what the member skips.
+void Member::record_reset(const TopicPartition& partition, std::int64_t from, std::int64_t to) {
+  if (to <= from || (from >= 0 && !state_.may_be_deleted(partition, from))) return;
+  state_.resets.push_back({.group = spec_.name,
+                           .process = process_,
+                           .partition = state_.history_partition(partition),
+                           .from = from < 0 ? checkers::no_offset : from,
+                           .to = to,
+                           .at = state_.since_begin()});
+}
+
+// The time in which a member works through a backlog at the harness's pace is no stall.
+void Member::note_catching_up(const std::vector<client::ConsumerRecord>& records, Time since) {
+  GroupLedger& ledger = state_.groups;
+  bool is_new = false;
+  for (const client::ConsumerRecord& record : records) {
+    std::int64_t& next = ledger.caught_up_to[spec_.name][record.partition];
+    is_new = is_new || record.offset >= next;
+    next = std::max(next, record.offset + 1);
+  }
+  if (!is_new) return;
+  ledger.catching_up_time += state_.now() - std::max(since, ledger.caught_up_at);
+  ledger.caught_up_at = state_.now();
 }
 
 std::string Member::note(const client::ClientResult<>& result) {

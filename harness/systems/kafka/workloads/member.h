@@ -76,6 +76,8 @@ class Member {
   void stay(const Work& work);
   client::ClientResult<client::Positions> find_positions(const client::PartitionSet& partitions);
   void recover(const client::PartitionError& failed);
+  void record_reset(const TopicPartition& partition, std::int64_t from, std::int64_t to);
+  void note_catching_up(const std::vector<client::ConsumerRecord>& records, Time since);
   void record_owned();
   /// An empty list records that the member leaves its group.
   void record_subscription(const std::vector<TopicPartition>& partitions);

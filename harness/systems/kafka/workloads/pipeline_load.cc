@@ -163,6 +163,7 @@ class PipelineLoad {
                                                     static_cast<std::int32_t>(partitions_.size()));
     }
     label(result, clock_.wall_now());
+    state_.note_timestamp(number, result.topic, clock_.wall_now());
     return result;
   }
 

@@ -43,7 +43,6 @@ class ProducerLoad {
         life_(life),
         node_(life.node),
         times_(times_of(state.scenario, spec)),
-        process_(state.new_process(node_)),
         partitions_(state.partitions_of(spec.topics)),
         compacted_(std::ranges::any_of(
             partitions_, [&](const auto& one) { return compacts(state.scenario, one.topic); })),
@@ -64,7 +63,13 @@ class ProducerLoad {
     for (const Codec codec : spec.transactional ? std::vector<Codec>() : spec.codecs)
       producers_.push_back(
           std::make_unique<client::Producer>(env_, config_for(codec), name_of(codec)));
-    if (is_idempotent(spec)) state.idempotent_processes.push_back(process_);
+
+    // Nothing orders the sends of two clients, so each is a process of the history.
+    while (processes_.size() < std::max<std::size_t>(producers_.size(), 1)) {
+      processes_.push_back(state.new_process(node_));
+      (is_idempotent(spec) ? state.idempotent_processes : state.unfenced_processes)
+          .push_back(processes_.back());
+    }
   }
 
   void run() {
@@ -159,14 +164,33 @@ class ProducerLoad {
         spec_.in_flight > 1 ? value_bytes : spec_.batch.high * (value_bytes + record_overhead_max);
     // A producer that lingers collects the records of several sends, up to Kafka's batch.size.
     const bool collects = times.linger > 0s || spec_.rate > 0 || is_like_kafka(state_.scenario);
-    config.batch_bytes =
-        std::max(static_cast<std::size_t>(batch_bytes), collects ? config.batch_bytes : 0);
-    config.request_bytes_max = std::max(config.request_bytes_max, config.batch_bytes * 2);
+    const std::int64_t record_bytes = value_bytes + record_overhead_max;
+    config.batch_bytes = std::max(static_cast<std::size_t>(std::min(batch_bytes, largest_batch())),
+                                  collects ? config.batch_bytes : 0);
+    const auto largest = std::max(config.batch_bytes, static_cast<std::size_t>(record_bytes));
+    config.request_bytes_max = std::max(config.request_bytes_max, largest * 2);
+    // Without a rate no send waits for memory, because it would wait anew for each of its records.
+    const std::int64_t records = spec_.rate > 0 ? 0 : spec_.in_flight * spec_.batch.high;
+    config.buffer_bytes = std::max({config.buffer_bytes, config.request_bytes_max,
+                                    static_cast<std::size_t>(records * record_bytes)});
     return config;
   }
 
+  // A send that is larger than the brokers' usual limit, and than a stated one, takes several
+  // batches.
+  std::int64_t largest_batch() const {
+    constexpr std::int64_t usual = 1'000'000;
+    std::int64_t limit = 32 << 20;
+    for (const Topic& topic : state_.spec.topics) {
+      if (writes_to(spec_, topic.name))
+        limit = std::min(limit, message_limit(state_.scenario, topic.name));
+    }
+    return std::max(usual, limit - limit / 16);
+  }
+
   bool pause() {
-    const Duration wait = pauses_.between(spec_.every.low, spec_.every.high);
+    Duration wait = pauses_.between(spec_.every.low, spec_.every.high);
+    if (std::exchange(was_refused_at_once_, false)) wait = std::max<Duration>(wait, 1ms);
     return sleep_until(after(env_.clock.now(), state_.within_workload(wait))).has_value();
   }
 
@@ -223,19 +247,20 @@ class ProducerLoad {
       if (compacted_) known.timestamp = state_.since_begin();
     }
 
-    sent.operation = transactions_ ? invoke_transaction(sent.records, attributes)
-                                   : state_.recorder.invoke_send(process_, state_.now(),
-                                                                 sent.records, attributes);
-    if (!transactions_) unsettled_.insert(sent.operation);
-    if (!promises())
-      state_.recorder.set_acks(sent.operation, static_cast<checkers::Acks>(acks_of(spec_.acks)));
-
     // A send with an unknown outcome is ordered only against later sends of the same producer, so
     // all records of a key use one producer.
     const std::uint64_t sample = codecs_.below(spec_.codecs.size());
     const std::uint64_t codec =
         spec_.keys > 0 ? static_cast<std::uint64_t>(targets[0].key_number) % spec_.codecs.size()
                        : sample;
+
+    sent.operation = transactions_ ? invoke_transaction(sent.records, attributes)
+                                   : state_.recorder.invoke_send(processes_[codec], state_.now(),
+                                                                 sent.records, attributes);
+    if (!transactions_) unsettled_.insert(sent.operation);
+    if (!promises())
+      state_.recorder.set_acks(sent.operation, static_cast<checkers::Acks>(acks_of(spec_.acks)));
+
     for (std::size_t i = 0; i < count; ++i) {
       LogRecord& record = sent.records[i];
       client::ProducerRecord labelled =
@@ -267,6 +292,7 @@ class ProducerLoad {
         .headers = {},
         .timestamp_ms = {}};
     label(record, env_.clock.wall_now());
+    state_.note_timestamp(number, record.topic, env_.clock.wall_now());
     if (is_tombstone) make_tombstone(record, number);
     if (notes_sizes_) state_.note_size(number, record, compresses_);
     return record;
@@ -311,6 +337,8 @@ class ProducerLoad {
     const Responses got = await_responses(sent);
     state_.recorder.complete_send(sent.operation, state_.now(), got.outcome, got.offsets,
                                   got.error);
+    const auto& send = state_.recorder.history().operations[sent.operation.value()];
+    was_refused_at_once_ = got.outcome != Outcome::ok && send.completed == send.invoked;
     if (got.outcome != Outcome::indefinite) unsettled_.erase(sent.operation);
     detach_unfenced_sends();
   }
@@ -332,7 +360,7 @@ class ProducerLoad {
   OperationId invoke_transaction(const std::vector<LogRecord>& records,
                                  const std::vector<checkers::RecordAttributes>& attributes) {
     const OperationId operation =
-        state_.recorder.invoke_txn(process_, state_.now(), records, attributes);
+        state_.recorder.invoke_txn(processes_[0], state_.now(), records, attributes);
     end_with_process(operation, Outcome::fail, {});
     return operation;
   }
@@ -386,7 +414,6 @@ class ProducerLoad {
   MemberLife& life_;
   const std::string& node_;
   const ClientTimes times_;
-  const std::int32_t process_;
   const std::vector<TopicPartition> partitions_;
   const bool compacted_;  // Whether any of the partitions is compacted.
   // These members change, and exist only in memory.
@@ -400,6 +427,9 @@ class ProducerLoad {
                             (is_idempotent(spec_) || state_.scenario.faults.empty()) &&
                             state_.needs_sizes();
   bool compresses_ = false;
+  // The last send has failed in no time. Without a pause the next ones would stop the clock.
+  bool was_refused_at_once_ = false;
+  std::vector<std::int32_t> processes_;  // One for each of `producers_`, or for `transactions_`.
   std::vector<std::unique_ptr<client::Producer>> producers_;   // There is one producer per codec.
   std::optional<client::TransactionalProducer> transactions_;  // It replaces `producers_`.
   std::size_t turn_ = 0;                     // With a `rate`: the partition of the current send.

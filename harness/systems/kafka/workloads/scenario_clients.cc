@@ -83,7 +83,7 @@ ScenarioClients::ScenarioClients(RunState& state) : state_(state), run_(state.ru
                                     [this](Env& env) { run_share_observer(env, state_); });
   }
 
-  setup_ = run_.add_node("setup", [this](Env& env) { run_setup(env, state_, topics_exist_); });
+  setup_ = run_.add_node("setup", [this](Env& env) { run_setup(env, state_, set_up_); });
   reader_ = run_.add_node("final-reader", [this, number = senders_++](Env& env) {
     run_final_reads(env, state_, "final-reader", number, state_.partitions_of({}), reads_);
   });
@@ -105,9 +105,15 @@ bool ScenarioClients::create_topics() {
   run_.world.restart(setup_, Duration{});
   const Duration registration =
       has_program_brokers(run_.scenario) ? state_.spec.cluster.program.ready.within : 0s;
-  run_.wait_until([this] { return topics_exist_ || !state_.set_up_refusal.empty(); },
-                  after(state_.now(), registration + catch_up_bound(run_.scenario)));
-  return topics_exist_;
+  // Each topic has the whole bound, because they are made one after the other.
+  const Duration bound = registration + catch_up_bound(run_.scenario);
+  set_up_.stepped_at = state_.now();
+  const auto has_ended = [&] {
+    return set_up_.done || !state_.set_up_refusal.empty() ||
+           state_.now() >= after(set_up_.stepped_at, bound);
+  };
+  run_.wait_until(has_ended, no_deadline);
+  return set_up_.done;
 }
 
 void ScenarioClients::create_topics_again(Duration delay) {
@@ -171,21 +177,35 @@ bool ScenarioClients::drain_share_groups() {
   Duration longest{};
   for (const ShareGroup& spec : state_.spec.share_groups)
     longest = std::max(longest, drain_timeout(run_.scenario, spec));
-  return run_.wait_until([this] { return have_ended(clients_.size()); },
-                         after(state_.now(), longest + catch_up_bound(run_.scenario)));
+
+  // A backlog may take any time, as long as a group's start offsets rise.
+  const Duration bound = longest + catch_up_bound(run_.scenario);
+  Time advanced_at = state_.now();
+  const auto is_over = [&] {
+    for (const auto& [name, ledger] : state_.groups.shares)
+      advanced_at = std::max(advanced_at, ledger.advanced_at);
+    return have_ended(clients_.size()) || state_.now() >= after(advanced_at, bound);
+  };
+  run_.wait_until(is_over, no_deadline);
+  return have_ended(clients_.size());
 }
 
-bool ScenarioClients::finish(Time deadline) {
+std::optional<Time> ScenarioClients::finish(Time deadline) {
   // Clients that were down now start, see that the workload is over, and exit.
   run_.world.run_for(start_time);
-  have_finished_ = run_.wait_until([&] { return have_ended(first_share_member_); }, deadline);
-  if (!have_finished_) return false;
+  const auto extended = [&] { return after(deadline, state_.groups.catching_up_time); };
+  run_.wait_until([&] { return have_ended(first_share_member_) || state_.now() >= extended(); },
+                  no_deadline);
+  have_finished_ = have_ended(first_share_member_);
+  if (!have_finished_) return std::nullopt;
 
   run_.events.add_phase(
       "phase.prove",
       "the clients have finished: each partition must take a write and be read to its end");
   run_.world.restart(reader_, Duration{});
-  return run_.wait_until([this] { return reads_.done; }, deadline) && drain_share_groups();
+  if (!await_final_reads(run_, reads_, extended())) return std::nullopt;
+  const Time next = deadline_after_reads(state_, reads_, extended());
+  return drain_share_groups() ? std::optional(next) : std::nullopt;
 }
 
 }  // namespace faultline::harness

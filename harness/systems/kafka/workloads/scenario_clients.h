@@ -4,6 +4,7 @@
 #pragma once
 
 #include <deque>
+#include <optional>
 #include <string>
 
 #include "harness/systems/kafka/liveness_failure.h"
@@ -30,8 +31,9 @@ class ScenarioClients {
   /// Lets the clients finish their current operations. From now on, groups must make progress.
   void stop();
   /// Runs the world until the clients have ended, the final reads are made, and the share groups
-  /// have drained. Returns: whether all of that happened in time.
-  bool finish(Time deadline);
+  /// have drained. The time of their own work does not count towards `deadline`.
+  /// Returns: the deadline for what follows, or nothing if they did not finish in time.
+  std::optional<Time> finish(Time deadline);
 
   /// Returns how many sender ids have been allocated (record_number.h).
   std::uint32_t senders() const { return senders_; }
@@ -75,7 +77,7 @@ class ScenarioClients {
   std::deque<Client> clients_;
   FinalReads reads_;
   Time stopped_at_{};
-  bool topics_exist_ = false;
+  SetUpProgress set_up_;
   bool have_achieved_ = false;
   bool have_finished_ = false;
 };

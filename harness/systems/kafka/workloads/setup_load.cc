@@ -1,6 +1,7 @@
 #include "harness/systems/kafka/workloads/setup_load.h"
 
 #include <algorithm>
+#include <functional>
 #include <iterator>
 #include <map>
 #include <set>
@@ -35,39 +36,52 @@ class CheckingReader final : public FinalReader {
 
   void run(const std::vector<TopicPartition>& partitions) {
     for (const TopicPartition& partition : partitions) {
-      while (!write(partition)) {
-        if (!sleep_until(after(env_.clock.now(), between_attempts))) return;
-      }
+      if (!repeat([&] { return write(partition); })) return;
       ++reads_.written;
     }
 
     for (const TopicPartition& partition : partitions) {
-      while (!read(partition)) {
-        if (!sleep_until(after(env_.clock.now(), between_attempts))) return;
-      }
+      if (!repeat([&] { return read(partition); })) return;
       ++reads_.read;
     }
 
     for (const auto& [topic, key] :
          is_last_ ? state_.settings.settled() : std::set<std::pair<std::string, std::string>>()) {
       const Time give_up = after(env_.clock.now(), state_.attempt_timeout());
-      while (!check_setting(topic, key, give_up)) {
-        if (!sleep_until(after(env_.clock.now(), between_attempts))) return;
-      }
+      if (!repeat([&] { return check_setting(topic, key, give_up); })) return;
     }
 
     reads_.done = true;
   }
 
  private:
+  // Returns false if the process ends before an attempt has succeeded.
+  bool repeat(const std::function<bool()>& attempt) {
+    for (earlier_time_ = reads_.own_time;;) {
+      attempt_began_ = state_.now();
+      if (attempt()) break;
+      reads_.own_time = earlier_time_;
+      if (!sleep_until(after(env_.clock.now(), between_attempts))) return false;
+    }
+    note_progress({});
+    return true;
+  }
+
+  // `wait` is what the reader's own settings add to its next step.
+  void note_progress(Duration wait) {
+    reads_.own_time = earlier_time_ + (state_.now() - attempt_began_) + wait;
+  }
+
   bool is_healed() const override { return true; }
 
   void on_end_known(const TopicPartition& partition) override {
     log_at_start_ = compacted_copy(partition);
     records_.clear();
+    note_progress(fetch_wait());
   }
 
   void on_records(std::vector<client::ConsumerRecord> records) override {
+    if (!records.empty()) note_progress(fetch_wait());
     std::ranges::move(records, std::back_inserter(records_));
   }
 
@@ -84,6 +98,7 @@ class CheckingReader final : public FinalReader {
   // then change the brokers' responses.
   client::ClientResult<> on_whole_read(const TopicPartition& partition) override {
     if (!is_last_) return {};
+    note_progress(state_.attempt_timeout());
     const client::ClientResult<> asked = final_checks_.ask(partition, records_);
     return asked || is_unlisted(asked.error()) ? client::ClientResult<>() : asked;
   }
@@ -138,6 +153,8 @@ class CheckingReader final : public FinalReader {
   // These members change, and exist only in memory.
   client::Admin admin_;
   FinalChecks final_checks_;
+  Time attempt_began_{};
+  Duration earlier_time_{};              // FinalReads::own_time before the current attempt.
   std::vector<ServedLog> log_at_start_;  // The copy of the log at the start of the current read.
   std::vector<client::ConsumerRecord> records_;  // Those of the current read.
 };
@@ -254,7 +271,10 @@ bool await_brokers(Env& env, RunState& state, client::Cluster& cluster) {
 
 }  // namespace
 
-void run_setup(Env& env, RunState& state, bool& done) {
+void run_setup(Env& env, RunState& state, SetUpProgress& progress) {
+  // No fault hits this node, so its clock is right.
+  state.wall_at_zero = env.clock.wall_now() - state.now().time_since_epoch();
+
   client::Admin admin(env, state.cluster_config("setup", state.own_timeout()));
   if (has_program_brokers(state.scenario) && !await_brokers(env, state, admin.cluster())) return;
   for (const Topic& topic : state.spec.topics) {
@@ -264,6 +284,7 @@ void run_setup(Env& env, RunState& state, bool& done) {
     if (!retry_until_done(env, state, wish,
                           [&](Time deadline) { return admin.create_topic(wanted, deadline); }))
       return;
+    progress.stepped_at = state.now();
     for (const auto& [key, value] : wanted.configs) {
       const std::size_t setting = state.settings.begun(topic.name, key, value, env.clock.now());
       state.settings.ended(setting, SettingChanges::Outcome::confirmed, env.clock.now());
@@ -271,8 +292,9 @@ void run_setup(Env& env, RunState& state, bool& done) {
   }
   for (const ShareGroup& group : state.spec.share_groups) {
     if (!set_up_share_group(env, state, admin, group)) return;
+    progress.stepped_at = state.now();
   }
-  done = true;
+  progress.done = true;
 
   TaskGroup growing(env.tasks);
   for (const Topic& topic : state.spec.topics) {
@@ -307,6 +329,17 @@ void remake_topic(Env& env, RunState& state, client::Admin& admin, const std::st
 void run_final_reads(Env& env, RunState& state, const std::string& client, std::uint32_t number,
                      const std::vector<TopicPartition>& partitions, FinalReads& reads) {
   CheckingReader(env, state, client, number, reads).run(partitions);
+}
+
+bool await_final_reads(Run& run, const FinalReads& reads, Time deadline) {
+  run.wait_until([&] { return reads.done || run.world.now() >= after(deadline, reads.own_time); },
+                 no_deadline);
+  return reads.done;
+}
+
+Time deadline_after_reads(const RunState& state, const FinalReads& reads, Time deadline) {
+  const Duration left = std::max(after(deadline, reads.own_time) - state.now(), Duration{});
+  return std::max(deadline, after(state.now(), std::min(left, state.attempt_timeout())));
 }
 
 void run_metadata_changes(Env& env, RunState& state, std::int16_t replication, bool& done) {

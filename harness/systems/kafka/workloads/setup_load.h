@@ -11,8 +11,13 @@
 
 namespace faultline::harness {
 
-/// Creates the scenario's topics, retrying until they exist. Then sets `done`.
-void run_setup(Env& env, RunState& state, bool& done);
+struct SetUpProgress {
+  Time stepped_at{};  // When the last topic or share group was made.
+  bool done = false;
+};
+
+/// Creates the scenario's topics, retrying until they exist. Then sets `progress.done`.
+void run_setup(Env& env, RunState& state, SetUpProgress& progress);
 
 /// Deletes and recreates the topic `name`, which has this id. Retries until the new topic is
 /// established. `node` must have announced the deletion. Returns early only if its process ends.
@@ -25,7 +30,18 @@ struct FinalReads {
   std::size_t read = 0;     // The number of partitions that were read to their end.
   bool done = false;
   std::string last_error;
+  /// The time of the attempts that have succeeded, and of the current one as far as it has come.
+  /// It grows with the size of the scenario, so it does not count towards a bound on liveness.
+  Duration own_time{};
 };
+
+/// Runs the world until the reads are done. Returns false if their failed attempts, and one that
+/// does not get on, have taken the time up to `deadline`.
+bool await_final_reads(Run& run, const FinalReads& reads, Time deadline);
+
+/// Returns when the replicas must have converged after final reads that had to end at `deadline`.
+/// They have had that time too, but always get enough for the last write.
+Time deadline_after_reads(const RunState& state, const FinalReads& reads, Time deadline);
 
 /// Writes to each of `partitions`, then reads each from its beginning to the end that ListOffsets
 /// gives, trying until it works. `client` is the client's name, and `number` distinguishes its

@@ -95,6 +95,15 @@ std::vector<TopicPartition> WorkloadState::partitions_of(
   return partitions;
 }
 
+void WorkloadState::note_timestamp(std::int64_t number, const std::string& topic,
+                                   WallTime stamped) {
+  if (!wall_at_zero) return;
+  const Duration lag = *wall_at_zero + now().time_since_epoch() - stamped;
+  if (lag <= 0s) return;
+  timestamp_lags[number] = lag;
+  longest_lags[topic] = std::max(longest_lags[topic], lag);
+}
+
 // In the worst case a record has a batch to itself, and its codec makes it larger.
 void WorkloadState::note_size(std::int64_t number, const client::ProducerRecord& record,
                               bool is_compressed) {

@@ -21,6 +21,7 @@
 #include "broker/client/record.h"
 #include "broker/protocol/api.h"
 #include "checkers/history.h"
+#include "checkers/log/reset_to_end.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/topics/remade_topics.h"
 #include "harness/systems/kafka/workloads/group_ledger.h"
@@ -108,6 +109,12 @@ class WorkloadState {
   void name_sender(std::uint32_t number, const std::string& client);
   /// Returns whether a topic's retention depends on the sizes of records.
   virtual bool needs_sizes() const { return false; }
+  /// Returns false if the record at `offset` is known not to have been deleted.
+  virtual bool may_be_deleted(const TopicPartition& /*partition*/, std::int64_t /*offset*/) const {
+    return true;
+  }
+  /// Notes the time with which a client has stamped the record with this number.
+  void note_timestamp(std::int64_t number, const std::string& topic, WallTime stamped);
   /// Notes the most that the record with this number can take in a log.
   void note_size(std::int64_t number, const client::ProducerRecord& record, bool is_compressed);
 
@@ -161,9 +168,17 @@ class WorkloadState {
   std::map<TopicPartition, std::map<std::int64_t, std::int64_t>> acknowledged;
   /// Processes of the history that send with idempotence.
   std::vector<std::int32_t> idempotent_processes;
+  std::vector<std::int32_t> unfenced_processes;          // Those that send without it.
   std::vector<std::int32_t> read_uncommitted_processes;  // Only if there are transactions.
   /// The most that a record can take in a log, by its number (topics/retained_topics.h).
   std::map<std::int64_t, std::int32_t> record_bytes;
+  /// What a right wall clock showed when now() was zero. It is unset if no clock can be wrong.
+  std::optional<WallTime> wall_at_zero;
+  /// How far the timestamp of a record lay in the past when it was sent, by its number, and the
+  /// most of each topic. Records with a right timestamp have no entry.
+  std::map<std::int64_t, Duration> timestamp_lags;
+  std::map<std::string, Duration> longest_lags;
+  std::vector<checkers::ResetToEnd> resets;  // Their times count from the start of the workload.
   /// If this is set, clients finish their current operations and begin no new operations.
   bool stopping = false;
 
