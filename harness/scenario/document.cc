@@ -6,10 +6,21 @@
 namespace faultline::harness {
 namespace {
 
+// The reader limits the length of a line, so a long array has a line for each item.
+std::string value_lines(const Node& node) {
+  constexpr std::size_t one_line_bytes_max = 1000;
+  std::string text = value_text(node);
+  if (node.kind != Node::Kind::array || text.size() <= one_line_bytes_max) return text;
+
+  text = "[\n";
+  for (const Node& item : node.items) text += "  " + value_lines(item) + ",\n";
+  return text + "]";
+}
+
 void add_toml(const Node& table, const std::string& path, std::string& text) {
   for (const Node::Entry& entry : table.entries) {
     if (!has_tables(entry.value))
-      text += quote_key(entry.key) + " = " + value_text(entry.value) + "\n";
+      text += quote_key(entry.key) + " = " + value_lines(entry.value) + "\n";
   }
   for (const Node::Entry& entry : table.entries) {
     if (!has_tables(entry.value)) continue;
@@ -39,6 +50,7 @@ bool has_tables(const Node& node) {
 std::string value_text(const Node& node) {
   if (node.kind == Node::Kind::text) return quote_text(node.text);
   if (node.kind == Node::Kind::boolean) return node.number != 0 ? "true" : "false";
+  if (node.kind == Node::Kind::floating) return node.text;
   if (node.kind != Node::Kind::array) return std::to_string(node.number);
   std::string text;
   for (const Node& item : node.items) text += (text.empty() ? "" : ", ") + value_text(item);
@@ -118,7 +130,9 @@ std::string quote_key(std::string_view key) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
            c == '-';
   });
-  return bare ? std::string(key) : quote_text(key);
+  // A string may have any length, and the rest of a line may not.
+  constexpr std::size_t bare_bytes_max = 500;
+  return bare && key.size() <= bare_bytes_max ? std::string(key) : quote_text(key);
 }
 
 }  // namespace faultline::harness

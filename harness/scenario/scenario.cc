@@ -10,6 +10,8 @@ namespace {
 
 constexpr Limits rule_name{.names_rule = true, .fixed = true};
 constexpr Limits a_millisecond{.min = 1'000'000, .fixed = true};
+// The longest is a day more than the week for which Kafka keeps records and offsets by default.
+constexpr Limits workload_time{.min = 1'000'000, .max = Duration(8 * 24h).count(), .fixed = true};
 
 void describe_parameters(Fields& fields, FaultParameters& fault) {
   fields.add("node", fault.node, {.may_be_list = true});
@@ -88,7 +90,7 @@ static void describe(Fields& fields, Branch& branch) {
 void describe(Fields& fields, Scenario& scenario) {
   fields.add("system", scenario.system_name, fixed);
   fields.add("name", scenario.name, fixed);
-  fields.add("duration", scenario.duration, a_millisecond);
+  fields.add("duration", scenario.duration, workload_time);
   fields.add("retarget_from", scenario.retarget_from, fixed);
   fields.add("bug", scenario.bugs);
   fields.add("swarm", scenario.swarm);

@@ -11,6 +11,10 @@ namespace faultline::harness {
 namespace {
 
 constexpr std::string_view too_late = "the workload is over by then";
+// A file's name has 255 bytes, and reports add a seed and an ending.
+constexpr std::size_t scenario_name_bytes_max = 200;
+// All faults of a run are drawn before it begins.
+constexpr std::int64_t faults_of_family_max = 1'000'000;
 
 template <class T>
 std::vector<std::string_view> names_in(const std::vector<const T*>& items) {
@@ -33,6 +37,9 @@ class ScenarioChecker {
     if (scenario_.name.empty()) problems_.add("name", "expected a name");
     if (scenario_.name.find('/') != std::string::npos)
       problems_.add("name", "expected a name without '/': files are named after it");
+    if (scenario_.name.size() > scenario_name_bytes_max)
+      problems_.add("name", "expected at most " + std::to_string(scenario_name_bytes_max) +
+                                " bytes: files are named after it");
     for (std::size_t i = 0; i < scenario_.bugs.size(); ++i) {
       if (catalog_.find_bug(scenario_.bugs[i]) == nullptr)
         problems_.add(item_path("bug", i),
@@ -138,6 +145,12 @@ class ScenarioChecker {
     const Duration until = chaos.until.value_or(scenario_.duration);
     if (until > scenario_.duration)
       problems_.add("chaos.until", "the workload ends before this time");
+    for (const auto& [name, family] : chaos.families) {
+      if (family.every > 0s && (until - chaos.from) / family.every > faults_of_family_max)
+        problems_.add(path_below("chaos", name) + ".every",
+                      "this gives more than " + std::to_string(faults_of_family_max) +
+                          " faults: raise it, or lower 'duration'");
+    }
     if (chaos.from >= until)
       problems_.add("chaos.from",
                     "no fault can begin: the latest start time is " + format_duration(until));

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/utf8.h"
 #include "harness/scenario/toml_parser.h"
 
 namespace faultline::harness {
@@ -102,6 +103,12 @@ Result<> apply_setting(Node& root, std::string_view setting, std::uint32_t numbe
   const auto bad = [](const std::string& why) { return Error(Errc::invalid_argument, why); };
   const std::size_t equals = setting.find('=');
   if (equals == std::string_view::npos) return bad("expected KEY=VALUE");
+  // A scenario is written as TOML, which has no other bytes.
+  for (std::string_view rest = setting; !rest.empty();) {
+    const std::size_t bytes = utf8_character_bytes(rest);
+    if (bytes == 0) return bad("expected UTF-8");
+    rest.remove_prefix(bytes);
+  }
   const auto steps = split_path(setting.substr(0, equals));
   if (!steps) return bad("expected a key such as chaos.power_loss.every or producer[0].count");
 

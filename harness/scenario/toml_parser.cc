@@ -18,7 +18,10 @@
 #include <toml++/toml.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
+#include <charconv>
+#include <cmath>
 #include <optional>
 #include <string>
 #include <variant>
@@ -35,6 +38,16 @@ constexpr std::size_t max_syntax_errors = 10;
 
 Position position_of(const toml::source_region& source) {
   return {source.begin.line, source.begin.column};
+}
+
+// Returns the shortest digits that give `number`, without an exponent, as Java's parser reads them.
+std::string decimal_text(double number) {
+  if (std::isnan(number)) return "NaN";
+  if (std::isinf(number)) return number < 0 ? "-Infinity" : "Infinity";
+  std::array<char, 400> digits{};
+  return {digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), number,
+                                       std::chars_format::fixed)
+                             .ptr};
 }
 
 Node convert(const toml::node& source);
@@ -62,8 +75,11 @@ Node convert(const toml::node& source) {
   } else if (const auto* boolean = source.as_boolean()) {
     node.kind = Node::Kind::boolean;
     node.number = boolean->get() ? 1 : 0;
+  } else if (const auto* floating = source.as_floating_point()) {
+    node.kind = Node::Kind::floating;
+    node.text = decimal_text(floating->get());
   } else {
-    node.kind = source.is_floating_point() ? Node::Kind::floating : Node::Kind::date;
+    node.kind = Node::Kind::date;
   }
 
   node.at = position_of(source.source());
@@ -177,23 +193,35 @@ std::string missing_quotes_hint(std::string_view line) {
   return "; did you mean " + quote_text(value) + ", in quotes?";
 }
 
-// Such a line nests nothing, whatever its length. It cannot end a string of several lines either.
-bool assigns_one_string(std::string_view line) {
-  const std::size_t open = line.find_first_of("\"'");
-  if (open > max_line_bytes || line.find(R"(""")") != line.npos || line.find("'''") != line.npos)
-    return false;
-  std::size_t close = open + 1;
-  while (close < line.size() && line[close] != line[open])
-    close += line[open] == '"' && line[close] == '\\' ? 2U : 1U;
-  return close < line.size() && open + line.size() - close <= max_line_bytes;
+// Returns the length of the string or the comment with which `text` begins, or 0. One that is not
+// closed ends where the library stops with an error.
+std::size_t inert_bytes(std::string_view text) {
+  const char quote = text.front();
+  if (quote == '#') return std::min(text.find('\n'), text.size());
+  if (quote != '"' && quote != '\'') return 0;
+
+  const std::string three(3, quote);
+  const bool has_lines = text.starts_with(three);
+  for (std::size_t at = has_lines ? 3 : 1; at < text.size(); ++at) {
+    if (text[at] == '\n' && !has_lines) return at;
+    if (text[at] == quote && !has_lines) return at + 1;
+    // Two quotes before the closing ones still belong to the string.
+    if (has_lines && text.substr(at).starts_with(three))
+      return std::min({text.find_first_not_of(quote, at), at + 5, text.size()});
+    if (text[at] == '\\' && quote == '"') ++at;
+  }
+  return text.size();
 }
 
-// Returns the number of the first line that is too long, or 0 if there is none.
+// Returns the number of the first line that is too long, or 0 if there is none. Strings and
+// comments nest nothing, so they count as one byte.
 std::uint32_t overlong_line(std::string_view text) {
-  for (std::uint32_t line = 1; !text.empty(); ++line) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    if (end > max_line_bytes && !assigns_one_string(text.substr(0, end))) return line;
-    text.remove_prefix(std::min(end + 1, text.size()));
+  std::size_t bytes = 0;
+  for (std::size_t at = 0; at < text.size();
+       at += std::max<std::size_t>(inert_bytes(text.substr(at)), 1)) {
+    bytes = text[at] == '\n' ? 0 : bytes + 1;
+    if (bytes > max_line_bytes)
+      return static_cast<std::uint32_t>(std::ranges::count(text.substr(0, at), '\n')) + 1;
   }
   return 0;
 }
@@ -202,14 +230,17 @@ std::uint32_t overlong_line(std::string_view text) {
 
 ParsedToml parse_toml(std::string_view text) {
   ParsedToml parsed;
-  if (const std::uint32_t line = overlong_line(text); line != 0) {
-    parsed.problems.push_back(
-        {{line, 1}, {}, "expected a line of at most " + std::to_string(max_line_bytes) + " bytes"});
-    return parsed;
-  }
-
   Statements statements(text);
   while (parsed.problems.size() < max_syntax_errors) {
+    // A statement that is left out may have opened a string, so each attempt is measured.
+    if (const std::uint32_t line = overlong_line(statements.text()); line != 0) {
+      parsed.problems.push_back({{line, 1},
+                                 {},
+                                 "expected a line of at most " + std::to_string(max_line_bytes) +
+                                     " bytes, apart from its strings: break it"});
+      return parsed;
+    }
+
     std::variant<Node, SyntaxError> result = parse_all(statements.text());
     if (Node* root = std::get_if<Node>(&result)) {
       parsed.root = std::move(*root);
@@ -228,7 +259,7 @@ ParsedToml parse_toml(std::string_view text) {
 }
 
 std::optional<Node> parse_toml_value(std::string_view text) {
-  if (text.size() > max_line_bytes) return std::nullopt;
+  if (overlong_line(text) != 0) return std::nullopt;
   std::variant<Node, SyntaxError> parsed = parse_all("value = " + std::string(text));
   Node* root = std::get_if<Node>(&parsed);
   if (root == nullptr || root->entries.size() != 1) return std::nullopt;

@@ -168,10 +168,10 @@ void read_value(const Source& source, Ratio& value) {
 
 void read_value(const Source& source, ConfigText& value) {
   const Node& node = source.node;
-  if (node.kind != Node::Kind::text && node.kind != Node::Kind::integer &&
-      node.kind != Node::Kind::boolean)
-    return source.expected("a text, an integer or a boolean");
-  value.text = node.kind == Node::Kind::text ? node.text : value_text(node);
+  if (node.kind == Node::Kind::date || node.kind == Node::Kind::array ||
+      node.kind == Node::Kind::table)
+    return source.expected("a text, a number or a boolean");
+  value.text = plain_text(node);
 }
 
 Node array_of(std::vector<Node> items) {

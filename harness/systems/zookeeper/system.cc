@@ -8,6 +8,7 @@
 #include "checkers/coordination/rules.h"
 #include "harness/programs/fixed_environment.h"
 #include "harness/programs/server_programs.h"
+#include "harness/scenario/memory_estimate.h"
 #include "harness/scenario/sampling.h"
 #include "harness/system.h"
 #include "harness/systems/zookeeper/built_in_scenarios.h"
@@ -28,6 +29,9 @@ namespace faultline::harness {
 namespace zk {
 namespace {
 
+// A client's name is a part of the paths that it creates.
+constexpr std::size_t client_name_bytes_max = 249;
+
 Catalog zookeeper_catalog() {
   Catalog catalog{
       .name = "zookeeper",
@@ -39,6 +43,24 @@ Catalog zookeeper_catalog() {
   catalog.probes.insert(catalog.probes.end(), probes::of_quorum.begin(), probes::of_quorum.end());
   catalog.bugs.push_back(&bugs::histories_not_compared);
   return catalog;
+}
+
+// The costs are from the peak memory of runs with many clients and many steps.
+void check_memory(const Scenario& scenario, Problems& problems) {
+  constexpr std::int64_t bytes_of_client = 200'000;
+  constexpr std::int64_t bytes_of_step = 1000;
+  const std::vector<ClientSpec>& clients = zookeeper_spec_of(scenario).clients;
+
+  MemoryEstimate memory;
+  for (std::size_t i = 0; i < clients.size(); ++i) {
+    const Duration period =
+        mean_pause(clients[i].every) + 2 * mean_latency(scenario.network.latency);
+    const std::int64_t steps = scenario.duration / period;
+    memory.add(capped_product({clients[i].count, bytes_of_client + steps * bytes_of_step}),
+               item_path("client", i), "the steps of these clients",
+               "lower 'duration' or 'count', or raise 'every'");
+  }
+  memory.check(problems);
 }
 
 ZooKeeperSpec& changed_spec_of(Scenario& scenario) { return scenario.spec.as<ZooKeeperSpec>(); }
@@ -127,6 +149,9 @@ class ZooKeeperSystem final : public System,
       if (!spec.clients[i].fencing && spec.clients[i].workload != Workload::lock)
         problems.add(item_path("client", i) + ".fencing",
                      "only the workload 'lock' takes this key");
+      if (spec.clients[i].name.size() > client_name_bytes_max)
+        problems.add(item_path("client", i) + ".name",
+                     fmt::format("expected at most {} bytes", client_name_bytes_max));
       if (spec.clients[i].workload != Workload::script && spec.clients[i].scripts.empty()) continue;
       const std::string problem =
           script::problem_with(zookeeper_scripts(), spec.clients[i].scripts);
@@ -142,6 +167,7 @@ class ZooKeeperSystem final : public System,
                      "the name '" + client.name +
                          "' is taken, or has a space or a slash; set another with name = ...");
     }
+    if (problems.count() == 0) check_memory(scenario, problems);
   }
 
   void vary_workload(const Scenario& profile, Scenario& sampled,

@@ -9,6 +9,7 @@
 #include "harness/systems/kafka/spec/group_checks.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/setting_checks.h"
+#include "harness/systems/kafka/spec/size_checks.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/system.h"
@@ -58,6 +59,7 @@ class SpecChecker {
     check_compaction();
     check_clients("property", scenario_.properties);
 
+    if (problems_.count() == 0) check_sizes(scenario_, problems_);
     if (problems_.count() == 0) note_lack_of_writes();
   }
 
