@@ -1,14 +1,14 @@
-"""Gives each key of a scenario its limits, the real product's default and its named values, and
-checks that a correct cluster is never accused.
+"""Gives each key of a scenario its limits, the real product's default and its named values, lets
+each timer fire, takes each size to its limit, and checks that a correct cluster is never accused.
 
-The values come from `faultline run FILE --list-values`, so a new key joins by itself. A run must be
-valid, be refused, or have a finding that harness/scenario/allowed_findings.toml allows for one of
-its values. Exit status: 1 if any run has another result."""
+Most values come from `faultline run FILE --list-values`, so a new key joins by itself. A run must
+be valid, be refused, or have a finding that harness/scenario/allowed_findings.toml allows for one
+of its values. Exit status: 1 if any run has another result."""
 
 import argparse
 import collections
 import concurrent.futures
-import itertools
+import hashlib
 import json
 import os
 import pathlib
@@ -16,27 +16,20 @@ import random
 import shlex
 import subprocess
 import sys
+import tempfile
 import tomllib
 from dataclasses import dataclass
 
 HERE = pathlib.Path(__file__).resolve().parent
-ROOT = HERE.parents[1]
-TABLE = tomllib.loads((ROOT / "harness/scenario/allowed_findings.toml").read_text())
-# A busy machine makes no run fail, and a blocked run still ends.
-LIMITS = "timeout", "600", "prlimit", "--cpu=60"
+sys.path.insert(0, str(HERE.parent))
 
-# Each base is a file with every kind of client and one restart, and the changes that it needs.
-KAFKA, ZOOKEEPER = HERE / "kafka.toml", HERE / "zookeeper.toml"
-BASES = {
-    "faultline": (KAFKA, ()),
-    "one-broker": (KAFKA, ("cluster.brokers=1", 'fault[0].node="broker-0"', "action=[]")),
-    "kafka-4": (KAFKA, ('like="kafka-4"', 'duration="6s"')),
-    "kafka-3": (
-        KAFKA,
-        ('like="kafka-3"', 'duration="6s"', "share_group=[]", 'group[1].protocols=["cooperative"]'),
-    ),
-    "zookeeper": (ZOOKEEPER, ()),
-}
+from verdicts.sweep_cases import BASES, NOT_IDLE, sizes_of, timers_of  # noqa: E402
+
+TABLE = tomllib.loads((HERE.parents[1] / "harness/scenario/allowed_findings.toml").read_text())
+# A busy machine makes no run fail, and a blocked run still ends.
+LIMITS = "timeout", "3000", "prlimit", "--cpu=300"
+# The shares of the combinations with a size, and of those in which it is at its limit.
+WITH_SIZE, AT_LIMIT = 1 / 4, 1 / 25
 
 
 @dataclass(frozen=True)
@@ -63,26 +56,45 @@ def allows(row, finding):
     return finding["anomaly"] in row["findings"] and row.get("text", "") in finding["text"]
 
 
-def values_of(program, base):
-    command = Run(*BASES[base], 1).command(program)
-    listed = subprocess.run([*command, "--list-values"], capture_output=True, text=True, check=True)
-    return [
-        setting
-        for setting in dict.fromkeys(listed.stdout.splitlines())
-        if not any(applies(row, [setting]) for row in TABLE["too_large"])
-    ]
+@dataclass(frozen=True)
+class Values:
+    """The values of one base. Each is a tuple of settings."""
+
+    keys: list
+    timers: list
+    sizes: list
+    limits: list
+
+    def all(self):
+        return [*self.keys, *self.timers, *self.sizes, *self.limits]
 
 
-def result_of(program, run):
+def run_of(name, values, seed):
+    base = BASES[name]
+    return Run(base.file, (*base.changes, *(one for value in values for one in value)), seed)
+
+
+def values_of(program, name, only=""):
+    base = BASES[name]
+    command = [*run_of(name, [], 1).command(program), "--list-values"]
+    printed = subprocess.run(command, capture_output=True, text=True, check=True).stdout
+    listed = dict.fromkeys(printed.splitlines())
+    keys = [(it,) for it in listed if not any(applies(row, [it]) for row in TABLE["too_large"])]
+    if base.is_idle:
+        lists = [it for it in keys if not NOT_IDLE.search(it[0])], timers_of(base, listed), [], []
+    else:
+        lists = keys, [], sizes_of(base, at_limit=False), sizes_of(base, at_limit=True)
+    return Values(*([it for it in own if only in " ".join(it)] for own in lists))
+
+
+def class_of(run, status, output):
     """Returns the class of the run's result, and for a wrong one also what is wrong."""
-    command = [*run.command(program), "--jobs=1", "--no-shrink", "--json"]
+    if status == 2:
+        return "refused", ""
     try:
-        ended = subprocess.run([*LIMITS, *command], capture_output=True, text=True, check=False)
-        if ended.returncode == 2:
-            return "refused", ""
-        (seed,) = json.loads(ended.stdout)["seeds"]
+        (seed,) = json.loads(output)["seeds"]
     except ValueError:
-        return "WRONG", f"status {ended.returncode} without a result: {ended.stderr[-200:]}"
+        return "WRONG", f"status {status} without a result"
     if "crash" in seed:
         return "WRONG", f"crash: {seed['crash']}"
 
@@ -94,76 +106,137 @@ def result_of(program, run):
         return "tested nothing", ""
     if seed["findings"]:
         return "allowed finding", ""
-    return "valid" if ended.returncode == 0 else "valid, but a part did not happen", ""
+    return "valid" if status == 0 else "valid, but a part did not happen", ""
+
+
+def result_of(program, run):
+    """Returns what class_of() does, and the processor seconds of the run."""
+    command = [*LIMITS, *run.command(program), "--jobs=1", "--no-shrink", "--json"]
+    with tempfile.TemporaryFile() as output:
+        child = subprocess.Popen(command, stdout=output, stderr=subprocess.DEVNULL)
+        _, status, usage = os.wait4(child.pid, 0)
+        child.returncode = os.waitstatus_to_exitcode(status)
+        output.seek(0)
+        return *class_of(run, child.returncode, output.read()), usage.ru_utime + usage.ru_stime
 
 
 def runs_alone(values):
-    for base, settings in values.items():
-        file, changes = BASES[base]
-        yield from (Run(file, (*changes, setting), 1) for setting in settings)
+    """Each case of a sweep is a list of runs, of which the first that is accepted counts."""
+    return [[run_of(name, [value], 1)] for name, own in values.items() for value in own]
 
 
-def accepted_alone(program, values, jobs):
-    """Leaves out the values that a base refuses, because any combination with them is refused."""
-
-    def is_accepted(run):
-        command = [*run.command(program), "--check-only"]
-        return subprocess.run(command, capture_output=True, check=False).returncode == 0
-
-    with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
-        return {
-            base: list(itertools.compress(own, pool.map(is_accepted, runs_alone({base: own}))))
-            for base, own in values.items()
-        }
+def draw_combination(values, name, has_size, choices):
+    own = values[name]
+    drawn = choices.sample(own.all() if not own.keys else own.keys, choices.randint(1, 2))
+    sizes = own.limits if choices.random() < AT_LIMIT else own.sizes
+    drawn.insert(0, choices.choice(own.timers or (has_size and sizes) or own.keys or own.all()))
+    if not own.timers and choices.random() < 0.25:
+        drawn.append(("fault=[]",))
+    return run_of(name, drawn, choices.randrange(1, 2**31))
 
 
-def runs_combined(values, count, choices):
-    for _ in range(count):
-        base = choices.choice(sorted(values))
-        file, changes = BASES[base]
-        settings = choices.sample(values[base], choices.randint(2, 3))
-        without_fault = ("fault=[]",) if choices.random() < 0.25 else ()
-        yield Run(file, (*changes, *settings, *without_fault), choices.randrange(1, 2**31))
+def runs_combined(values, count, seed):
+    """A combination that is refused is drawn again. Each has its own random numbers, so a longer
+    sweep begins with the combinations of a shorter one."""
+    names = [name for name, own in sorted(values.items()) if len(own.keys or own.all()) > 1]
+    weights = [1 if BASES[name].is_idle else 2 for name in names]
+    for index in range(count):
+        choices = random.Random(f"{seed}/{index}")
+        (name,) = choices.choices(names, weights)
+        has_size = choices.random() < WITH_SIZE
+        yield [draw_combination(values, name, has_size, choices) for _ in range(20)]
 
 
-def sweep(program, runs, jobs):
-    """Prints each wrong result with its command. Returns how many runs each class has."""
-    totals = collections.Counter()
-    with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
-        results = pool.map(lambda run: result_of(program, run), runs)
-        for run, (result, what) in zip(runs, results):
-            totals[result] += 1
-            if what:
-                print(f"{what}\n  {shlex.join(run.command(program))}", flush=True)
+def id_of(case):
+    run = case[0]
+    return hashlib.sha256(repr((run.file.name, run.settings, run.seed)).encode()).hexdigest()[:16]
+
+
+def play(program, case):
+    seconds = 0
+    for run in case:
+        result, what, spent = result_of(program, run)
+        seconds += spent
+        if result != "refused":
+            break
+    command = shlex.join(run.command(program))
+    return {
+        "id": id_of(case),
+        "result": result,
+        "what": what,
+        "seconds": round(seconds, 2),
+        "command": command,
+    }
+
+
+def sweep(program, cases, jobs, log=None):
+    """Prints a line for each wrong result, with its command. Returns how many runs each class has,
+    and their processor seconds. The file `log` gets every result. What it has is not rerun."""
+    earlier = log.read_text().splitlines() if log and log.exists() else []
+    known = {line["id"]: line for line in map(json.loads, earlier)}
+
+    def look_up_or_play(case):
+        if id_of(case) in known:
+            return known[id_of(case)]
+        line = play(program, case)
+        if log:
+            with log.open("a") as file:
+                file.write(json.dumps(line) + "\n")
+        return line
+
+    totals, seconds = collections.Counter(), 0
+    pool = concurrent.futures.ThreadPoolExecutor(jobs)
+    try:
+        for line in pool.map(look_up_or_play, cases):
+            totals[line["result"]] += 1
+            seconds += line["seconds"]
+            if line["what"]:
+                print(f"WRONG {' '.join(line['what'].split())} | {line['command']}", flush=True)
             if totals.total() % 200 == 0:
-                print(f"progress: {totals.total()} of {len(runs)} runs", file=sys.stderr)
-    return totals
+                print(f"progress: {totals.total()} of {len(cases)} runs", file=sys.stderr)
+    finally:
+        pool.shutdown(cancel_futures=True)
+    return totals, seconds
 
 
 def main():
+    kinds = "keys", "timers", "sizes", "limits"
     parser = argparse.ArgumentParser(prog="./dev sweep", description=__doc__)
     parser.add_argument("--program", required=True, help=argparse.SUPPRESS)
     parser.add_argument("--base", action="append", choices=BASES, help="default: all")
     parser.add_argument("--only", default="", metavar="TEXT", help="only the values with this text")
     parser.add_argument(
+        "--kind", action="append", choices=kinds, help="run only these values alone; default: all"
+    )
+    parser.add_argument(
         "--combinations", type=int, metavar="N", help="default: each value alone, and none of these"
     )
     parser.add_argument("--seed", type=int, default=random.randrange(2**31), help="default: random")
     parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)))
+    parser.add_argument(
+        "--log",
+        type=pathlib.Path,
+        metavar="FILE",
+        help="add each result; a sweep with the same seed goes on from it",
+    )
     options = parser.parse_args()
 
     values = {
-        base: [value for value in values_of(options.program, base) if options.only in value]
-        for base in options.base or BASES
+        name: values_of(options.program, name, options.only) for name in options.base or BASES
     }
     if options.combinations:
         print(f"--seed {options.seed}")
-        values = accepted_alone(options.program, values, options.jobs)
-        runs = runs_combined(values, options.combinations, random.Random(options.seed))
+        cases = list(runs_combined(values, options.combinations, options.seed))
     else:
-        runs = runs_alone(values)
-    totals = sweep(options.program, list(runs), options.jobs)
-    print(f"{totals.total()} runs:", ", ".join(f"{n} {name}" for name, n in totals.most_common()))
+        cases = runs_alone(
+            {
+                name: [it for kind in options.kind or kinds for it in getattr(own, kind)]
+                for name, own in values.items()
+            }
+        )
+    totals, seconds = sweep(options.program, cases, options.jobs, options.log)
+    classes = ", ".join(f"{n} {name}" for name, n in totals.most_common())
+    print(f"{totals.total()} runs in {seconds:.0f} processor seconds: {classes}")
     return 1 if totals["WRONG"] else 0
 
 

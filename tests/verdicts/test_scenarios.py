@@ -1,12 +1,11 @@
 """Scenarios one step away from the built-in ones get the right verdict."""
 
-import random
 import re
 
 import pytest
 
 from support.program import ANY_STATUS, FAULTLINE, faultline
-from verdicts import sweep
+from verdicts import sweep, sweep_cases
 
 TOPIC = 'topic = [{ name = "t" }]\n'
 WRITER = 'producer = [{ name = "w" }]\n'
@@ -359,8 +358,7 @@ def test_a_wiped_sole_broker_is_blamed_only_for_what_it_lost(run):
     ],
 )
 def test_what_a_sweep_once_found_is_no_false_alarm(base, values, seed):
-    file, changes = sweep.BASES[base]
-    assert sweep.result_of(FAULTLINE, sweep.Run(file, (*changes, *values), seed))[1] == ""
+    assert sweep.result_of(FAULTLINE, sweep.run_of(base, [values], seed))[1] == ""
 
 
 def test_a_slow_network_is_no_false_alarm(run):
@@ -699,18 +697,17 @@ def test_a_stall_hides_no_loss_that_the_read_of_the_majority_has_shown(run, acks
 def test_a_log_that_a_slow_disk_is_creating_is_no_leftover():
     changes = 'like="kafka-4"', 'duration="6s"', 'disk.sync_latency="1s"', 'retarget_from="0s"'
     options = (f"--set={one}" for one in changes)
-    result = faultline("run", sweep.KAFKA, "--seed=1399432200", *options, status=None)
+    result = faultline("run", sweep_cases.KAFKA, "--seed=1399432200", *options, status=None)
     assert "tested nothing" in first_line(result) and "never-happened" not in result.stdout
 
 
 @pytest.mark.ci
 def test_a_short_sweep_finds_no_false_alarm():
-    """Each named value of a setting, and some combinations of all values."""
+    """Each named value of a setting, and some combinations of all values but the largest sizes."""
     values = {base: sweep.values_of(FAULTLINE, base) for base in sweep.BASES}
-    named = [it for it in values["faultline"] if ".config." in it and it.endswith('"')]
-    runs = [
-        *sweep.runs_alone({"one-broker": named}),
-        *sweep.runs_combined(values, 80, random.Random(1)),
-    ]
-    totals = sweep.sweep(FAULTLINE, runs, jobs=2)
-    assert totals["WRONG"] == 0 and totals["valid"] > len(runs) / 2
+    for own in values.values():
+        own.limits.clear()
+    named = [it for it in values["faultline"].keys if ".config." in it[0] and it[0].endswith('"')]
+    cases = [*sweep.runs_alone({"one-broker": named}), *sweep.runs_combined(values, 60, seed=1)]
+    totals, _ = sweep.sweep(FAULTLINE, cases, jobs=2)
+    assert totals["WRONG"] == 0 and totals["valid"] > len(cases) / 2
