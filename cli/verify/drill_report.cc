@@ -14,6 +14,7 @@
 #include "harness/campaign/output_files.h"
 #include "harness/campaign/secret_mask.h"
 #include "harness/systems/kafka/verify/outages.h"
+#include "harness/systems/kafka/verify/retention.h"
 #include "reports/finding.h"
 #include "reports/html/report.h"
 #include "reports/json_text.h"
@@ -91,6 +92,8 @@ class DrillChecker {
         .incomplete = doubt()};
     guarantees.tolerated.emplace_back(checkers::anomaly::stale_end);
     if (tolerates_duplicates()) guarantees.tolerated.emplace_back(checkers::anomaly::duplicate);
+    guarantees.log->retention =
+        harness::verify::retention_of_drill(plan_, drill_.final_read, drill_.history);
     const Result<> promised_all = add_guarantees(promised(), drill_.history, guarantees);
 
     // The history is saved first, so that it survives a wrong option or a check that is killed.
@@ -202,8 +205,8 @@ class DrillChecker {
     if (const auto& trimmed = drill_.final_read.trimmed; !trimmed.empty()) {
       rows.push_back(
           {"log start",
-           fmt::format("{} partitions no longer begin at offset 0; if retention has deleted their "
-                       "records, run again with --set retention.ms=-1 --set retention.bytes=-1",
+           fmt::format("{} partitions no longer begin at offset 0; to check all records, run again "
+                       "with --set retention.ms=-1 --set retention.bytes=-1",
                        trimmed.size())});
     }
 

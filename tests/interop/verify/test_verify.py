@@ -151,6 +151,18 @@ class OneBroker(VerifyCase):
         )
         self.assertIn("--guarantee", self.verify(USAGE, address, "--guarantee", "no-los").stderr)
 
+    def test_what_the_retention_of_the_topic_deletes_is_not_lost(self):
+        with Cluster(1, "log.retention.check.interval.ms=100") as cluster:
+            for limit in ("retention.ms=500", "retention.bytes=2000"):
+                words = "--set", limit, "--set", "segment.bytes=1024"
+                self.assertIn("no longer begin", self.drill(0, cluster, "sleep 1.5", *words))
+
+                # The same deletions are too early under a wider limit.
+                history = self.out / "history.jsonl"
+                wider = re.sub(r'("retention(_bytes)?":\d+)', r"\g<1>000", history.read_text())
+                said = self.call(INVALID, "check", "-", text_in=wider).stdout
+                self.assertIn("deleted-early", said)
+
     def test_a_group_that_stops_working_is_not_valid(self):
         with Cluster(1, *QUICK) as cluster:
             limit = (

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "broker/client/admin/admin_groups.h"
 #include "harness/systems/kafka/verify/load.h"
 #include "harness/systems/kafka/workloads/consumer_load.h"
@@ -333,13 +334,21 @@ FinalRead Verification::read_to_end() {
         const auto starts =
             admin_.offsets({{partition, client::earliest_offset}}, recording_.deadline());
         if (starts && starts->at(partition) && starts->at(partition)->offset > 0)
-          result.trimmed.push_back(partition);
+          result.trimmed[partition] = starts->at(partition)->offset;
       } else if (clock.now() >= give_up) {
         break;
       }
     }
   } while (!result.unread.empty() && clock.now() < give_up &&
            recording_.sleep(between_final_reads));
+  if (result.trimmed.empty()) return result;
+
+  for (const auto& [key, text] : topic_settings({"retention.ms", "retention.bytes"})) {
+    const std::int64_t limit = integer_value<std::int64_t>(text).value_or(-1);
+    if (limit >= 0 && key == "retention.bytes") result.retention_bytes = limit;
+    if (limit >= 0 && key == "retention.ms" && limit < Duration::max() / 1ms)
+      result.retention = limit * 1ms;
+  }
   return result;
 }
 

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -28,9 +29,13 @@ struct Resource {
 };
 
 struct FinalRead {
-  std::vector<TopicPartition> unread{};   // The partitions that were not read to their end.
-  std::string last_error{};               // The last error from an unread partition.
-  std::vector<TopicPartition> trimmed{};  // The partitions that no longer begin at offset 0.
+  std::vector<TopicPartition> unread{};  // The partitions that were not read to their end.
+  std::string last_error{};              // The last error from an unread partition.
+  /// The log starts of the partitions that no longer begin at offset 0.
+  std::map<TopicPartition, std::int64_t> trimmed{};
+  /// The topics' retention.ms and retention.bytes, if they have such a limit and one is trimmed.
+  std::optional<Duration> retention{};
+  std::optional<std::int64_t> retention_bytes{};
 };
 
 class Verification {
