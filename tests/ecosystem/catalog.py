@@ -56,7 +56,7 @@ TESTS = {
     "differential": EcosystemTest(
         compare.differential,
         "requests at the edges of the protocol get Kafka's responses, or the difference is "
-        "[listed](protocol-differences.md)",
+        "listed in `differences.toml`",
         compare.SETTINGS,
         nodes=(1,),
         kafkas_settings=compare.KAFKAS_SETTINGS,
@@ -327,7 +327,7 @@ TESTS = {
     ),
     "docs-debugging": EcosystemTest(
         debugging.follow_tutorial,
-        "the commands of `docs/applications/debugging.md` reach psql, debugpy and jdb",
+        "the commands of `docs/guides/applications/debugging.md` reach psql, debugpy and jdb",
         nodes=(),
     ),
     "app-outages": EcosystemTest(

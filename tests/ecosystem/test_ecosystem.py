@@ -1,7 +1,7 @@
 """Runs programs that others wrote against three processes of Faultline, and of Apache Kafka or
 ZooKeeper.
 
-docs/broker/tested-clients.md and docs/zookeeper/tested-clients.md have the results.
+docs/reference/tested-clients.md has the results.
 """
 
 import contextlib

@@ -1,5 +1,5 @@
-"""The verdicts that the ecosystem tests have left, and their table for
-docs/broker/tested-clients.md. `./dev ecosystem --table` prints it."""
+"""The verdicts that the ecosystem tests have left, and their table.
+`./dev ecosystem --table` prints it."""
 
 import json
 

@@ -1,5 +1,5 @@
 """Measures three servers of Faultline, and then three of Apache ZooKeeper, under the same loads.
-docs/zookeeper/benchmarks.md describes the method."""
+docs/benchmarks.md describes the method."""
 
 import argparse
 import json

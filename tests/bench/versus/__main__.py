@@ -1,5 +1,5 @@
 """Measures Faultline and then Apache Kafka, at default settings and under the same outside clients.
-docs/broker/benchmarks.md describes the method."""
+docs/benchmarks.md describes the method."""
 
 import argparse
 import contextlib

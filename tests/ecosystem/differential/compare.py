@@ -2,8 +2,8 @@
 Kafka has given.
 
 kafka.jsonl has Kafka's responses. On Kafka the test checks that file, or renews it if REWRITE=1 is
-set. On Faultline each difference has to be in the tables of docs/broker/protocol-differences.md,
-and each entry of those tables has to be a difference.
+set. On Faultline each difference has to be in differences.toml, and each entry there has to be a
+difference.
 """
 
 import contextlib
@@ -11,7 +11,7 @@ import fnmatch
 import functools
 import json
 import os
-import re
+import tomllib
 from pathlib import Path
 
 from bench.versus.clusters import Kafka
@@ -41,7 +41,7 @@ CASES = [
     *cases_share_groups.CASES,
 ]
 KAFKAS_RESPONSES = Path(__file__).with_name("kafka.jsonl")
-PAGE = Path(__file__).parents[3] / "docs" / "broker" / "protocol-differences.md"
+DIFFERENCES = Path(__file__).with_name("differences.toml")
 SETTINGS = (
     "offsets.topic.replication.factor=1",
     "offsets.topic.num.partitions=1",
@@ -103,14 +103,8 @@ def differing_fields(ours, theirs, name="response"):
 def listed_differences():
     """Pairs of patterns: for the label of a request, and for the fields in which its responses may
     differ."""
-    rows = (
-        line.split("|")[1:3] for line in PAGE.read_text().splitlines() if line.startswith("| `")
-    )
-    return [
-        (label, re.findall("`(.*?)`", fields))
-        for labels, fields in rows
-        for label in re.findall("`(.*?)`", labels)
-    ]
+    entries = tomllib.loads(DIFFERENCES.read_text())["difference"]
+    return [(label, entry["fields"]) for entry in entries for label in entry["requests"]]
 
 
 def compare(fixture, responses, listed):
@@ -144,8 +138,8 @@ def compare(fixture, responses, listed):
     )
     expect(
         not unlisted,
-        f"{len(unlisted)} responses differ from Kafka's and are not listed in {PAGE.name}; see "
-        f"{report}",
+        f"{len(unlisted)} responses differ from Kafka's and are not listed in "
+        f"{DIFFERENCES.name}; see {report}",
     )
     stale = [
         pattern
@@ -153,7 +147,8 @@ def compare(fixture, responses, listed):
         if not any(fnmatch.fnmatchcase(label, pattern) for label in differences)
     ]
     expect(
-        not stale, f"{PAGE.name} lists requests that get the same response as from Kafka: {stale}"
+        not stale,
+        f"{DIFFERENCES.name} lists requests that get the same response as from Kafka: {stale}",
     )
     return f"{len(responses)} requests" + (
         f", {len(differences)} listed differences" if differences else ""

@@ -1,5 +1,5 @@
-"""Runs the commands of the operator's guide, docs/broker/production.md, on the machines of
-machines.py. This needs root privileges.
+"""Runs the commands of the operator's guide, docs/guides/servers/production.md, on the machines
+of machines.py. This needs root privileges.
 
     ./dev pytest --tier all tests/ecosystem/operators_guide
 
@@ -24,7 +24,7 @@ from support.program import FAULTLINE
 pytestmark = [pytest.mark.nightly(every=7), pytest.mark.serial]
 
 
-GUIDE = pathlib.Path(__file__).resolve().parents[3] / "docs/broker/production.md"
+GUIDE = pathlib.Path(__file__).resolve().parents[3] / "docs/guides/servers/production.md"
 BROKERS = [name for name in ADDRESSES if name != "admin"]
 REPEATED = ("faultline health", "promtool")
 REPEAT_SECONDS = 90

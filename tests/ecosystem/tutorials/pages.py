@@ -29,16 +29,16 @@ README = Page("README.md", skipped={"./dev test": COMPILES}, exact=True)
 
 PAGES = {
     "quick-start": Page(
-        "docs/applications/quick-start.md", skipped={"sudo apt": INSTALLED, "/tmp/venv": INSTALLED}
+        "docs/tutorials/quick-start.md", skipped={"sudo apt": INSTALLED, "/tmp/venv": INSTALLED}
     ),
     "systems": Page(
-        "docs/applications/systems-tutorial.md",
+        "docs/tutorials/test-a-system.md",
         typed_as={"go build": 'cd "$CLONE"/examples/systems/tickets && {}'},
         downloads=True,
     ),
-    "applications": Page("docs/applications/tutorial.md", downloads=True),
+    "applications": Page("docs/tutorials/test-an-application.md", downloads=True),
     "services": Page(
-        "docs/applications/services.md",
+        "docs/guides/applications/services.md",
         skipped={"sudo apt install": INSTALLED, "/tmp/venv": INSTALLED},
         typed_as={
             "mvn -q package": in_service("spring-postgres"),
@@ -50,20 +50,20 @@ PAGES = {
         downloads=True,
     ),
     "coverage": Page(
-        "docs/applications/coverage.md",
+        "docs/guides/applications/coverage.md",
         typed_as={"-m venv": in_service("payments"), "for artifact": 'cd "$CLONE" && {}'},
         downloads=True,
     ),
-    "testing": Page("docs/testing/tutorial.md"),
+    "testing": Page("docs/tutorials/test-a-cluster.md"),
     "checkers": Page(
-        "docs/checkers/tutorial.md",
+        "docs/tutorials/check-a-history.md",
         typed_as={"history.json: valid": "sed -i 4s/ok/info/ history.json && {}"},
     ),
-    "broker": Page("docs/broker/tutorial.md"),
-    "share-groups": Page("docs/broker/share-groups.md"),
-    "share-workers": Page("docs/applications/share-groups.md", downloads=True),
+    "broker": Page("docs/tutorials/run-a-cluster.md"),
+    "share-groups": Page("docs/guides/servers/share-groups.md"),
+    "share-workers": Page("docs/guides/applications/share-groups.md", downloads=True),
     "zookeeper": Page(
-        "docs/zookeeper/tutorial.md",
+        "docs/tutorials/run-zookeeper.md",
         typed_as={
             "--data /tmp/zk": "{} & first_server=$!",
             "cluster up": "kill $first_server && wait $first_server && {}",

@@ -1,4 +1,4 @@
-"""The guide's procedures after a restore (docs/broker/stray-logs.md), and the evidence for a
+"""The guide's procedures after a restore (docs/guides/servers/recover.md), and the evidence for a
 deletion."""
 
 import os

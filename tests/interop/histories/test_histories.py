@@ -1,5 +1,5 @@
 """Tests two histories in one cluster or ensemble, the recovery from one survivor, and backups:
-docs/broker/histories.md.
+docs/guides/servers/recover.md.
 """
 
 import contextlib

@@ -1,5 +1,5 @@
 """Tests a rehearsal of a restore, copies of a node, and moves to new addresses with real servers:
-docs/broker/addresses.md.
+docs/guides/servers/operate.md.
 """
 
 import json

@@ -9,7 +9,7 @@ import pytest
 from keys.reference import keys_in
 
 from bench.versus.java import fetch_jars
-from support.program import ROOT, faultline
+from support.program import faultline
 from zookeeper.ensemble import ZOOKEEPER_VERSION
 
 pytestmark = [pytest.mark.ci, pytest.mark.needs("java", "mvn")]
@@ -42,9 +42,7 @@ def complaint(*lines):
 
 
 def test_each_key_has_exactly_one_class(apache_keys):
-    page = (ROOT / "docs/zookeeper/reference.md").read_text().split("\n## Settings")[1]
-    cells = re.findall(r"^\| (`.*?`) \|", page.split("\n## ")[0], re.MULTILINE)
-    applied = set(re.findall("`([^`]+)`", " ".join(cells)))
+    applied = keys_in("ZooKeeper settings")
     classes = applied, keys_in("Harmless ZooKeeper keys"), keys_in("Refused ZooKeeper keys")
     assert sorted(key for key in apache_keys if sum(key in one for one in classes) != 1) == []
 
