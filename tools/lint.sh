@@ -34,8 +34,8 @@ lint_text() {
   say "lint: every finding about the brokers' inside is explained"
   local finding
   while IFS= read -r finding; do
-    grep -qF -- "\`$finding\`" docs/testing/invariants.md ||
-      { say "docs/testing/invariants.md: no word of $finding"; failed+=(findings); }
+    grep -qF -- "\`$finding\`" docs/reference/generated/findings.md ||
+      { say "checkers/rules.cc: no rule for $finding"; failed+=(findings); }
   done < <(sed -nE 's/^inline constexpr std::string_view [a-z0-9_]+ = "([a-z-]+)";$/\1/p' \
     checkers/invariants/*.h)
 }

@@ -1,6 +1,6 @@
 """Copies topic `in` to topic `out`, or to its standard output. usage: copier.py MISTAKE [fixed]
 
-Each function has one of the known mistakes of Kafka applications (docs/applications/mistakes.md).
+Each function has one of the known mistakes of Kafka applications (docs/reference/mistakes.md).
 With `fixed` it is its fixed version. Any error that is not handled ends the process, which is then
 started again.
 """

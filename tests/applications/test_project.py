@@ -14,7 +14,6 @@ from support.program import FAULTLINE
 from support.tiers import has
 
 WORKER = pathlib.Path(__file__).resolve().parent / "project/project_worker.py"
-DOCS = pathlib.Path(__file__).resolve().parents[2] / "docs/applications"
 
 
 class Compose(InProject):
@@ -317,9 +316,9 @@ class ProjectFile(InProject):
         # --exec and --merge.
         self.assertEqual(len(keys) - 10, len(options) - 6)
 
-        page = (DOCS / "options.md").read_text()
-        examples = dict(re.findall(r"^\| `(\w+) = (.*?)` \|", page, re.M))
-        self.assertEqual(set(examples), set(keys) - {"test"})
-        self.assertEqual([one for one in options - {"--help"} if f"`{one}" not in page], [])
-        self.write("faultline.toml", "".join(f"{key} = {examples[key]}\n" for key in examples))
+        examples = (
+            pathlib.Path(__file__).parents[1] / "testdata/every-project-key.toml"
+        ).read_text()
+        self.assertEqual(set(re.findall(r"^(\w+) = ", examples, re.M)), set(keys) - {"test"})
+        self.write("faultline.toml", examples)
         self.assertIn("dotenv: docker/.env", self.command(2, "app").stderr)

@@ -1,5 +1,5 @@
 """Tests that built-in scenarios get the same verdict simulated and on real processes. With `-s`,
-pytest shows the rows of the table in docs/testing/real-runs.md."""
+pytest shows the losses and outages of each in both worlds."""
 
 import pytest
 

@@ -27,7 +27,7 @@ def test_its_bugs_have_the_tickets_of_the_findings():
         return dict(re.findall(row, (ROOT / path).read_text(), re.MULTILINE))
 
     assert tickets("README.md")
-    assert tickets("README.md") == tickets("docs/testing/findings.md")
+    assert tickets("README.md") == tickets("docs/findings.md")
 
 
 @pytest.mark.ci

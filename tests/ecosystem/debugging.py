@@ -1,4 +1,4 @@
-"""Follows docs/applications/debugging.md in real terminals, with debugpy and with jdb.
+"""Follows docs/guides/applications/debugging.md in real terminals, with debugpy and with jdb.
 
 A line of the page that begins with a prompt is typed. Every other line must appear, with any
 numbers in it, and with any text in place of "...".
@@ -20,7 +20,7 @@ from ecosystem.fixture import expect
 from ecosystem.tutorials.steps import PARTS
 from ecosystem.tutorials.terminal import ROOT
 
-PAGE = ROOT / "docs/applications/debugging.md"
+PAGE = ROOT / "docs/guides/applications/debugging.md"
 PROMPT = re.compile(r"(\$|\(faultline\)|app-0\$|postgres=#|>|\.\.\.\[1\]) (.*)")
 OF_JDB = re.compile(r"\$ jdb|Breakpoint hit")
 ESCAPES = re.compile(r"\x1b(\[[0-9;?]*[A-Za-z]|[=>])|\r")

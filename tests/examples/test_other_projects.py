@@ -30,7 +30,7 @@ def cmake(*words, **options):
 
 
 def build_with_installed_package(example, folder):
-    """The steps of docs/testing/properties.md, with the system's own compiler."""
+    """The steps of docs/guides/testing/your-own-system.md, with the system's own compiler."""
     cmake("--install", BUILD, "--prefix", folder / "installed")
     installed = (folder / "installed").rename("moved").resolve()
     for file in installed.rglob("*.cmake"):

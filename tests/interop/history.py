@@ -1,5 +1,5 @@
 """Writes what Kafka clients did and were told as a history for `faultline check`
-(docs/checkers/history-format.md)."""
+(docs/reference/history-format.md)."""
 
 import json
 import subprocess

@@ -1,5 +1,5 @@
 """Runs the workload and the checker of share groups against real processes of Apache Kafka. This
-tests both on a broker that is not ours: docs/testing/share-groups.md."""
+tests both on a broker that is not ours: docs/guides/testing/real-runs.md."""
 
 from pathlib import Path
 

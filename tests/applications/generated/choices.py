@@ -28,7 +28,7 @@ VALUES = {
     "timer_ms": (100, 1_000, 5_000, 60_000, 240_000, 600_000, 1_800_000),
     "guarantee": ("at-least-once", "exactly-once"),
 }
-# Each flaw has the mistakes of docs/applications/mistakes.md that describe it rightly.
+# Each flaw has the mistakes of docs/reference/mistakes.md that describe it rightly.
 FLAWS = {
     "starts at the end": ("reset-to-latest",),
     "commits unfinished work": (

@@ -278,7 +278,7 @@ def test_conformance_runs_the_tests_that_are_written_in_code():
 
 
 def test_conformance_has_no_false_alarm_on_the_file_of_the_guide():
-    guide = (ROOT / "docs/testing/brokers.md").read_text()
+    guide = (ROOT / "docs/guides/testing/brokers.md").read_text()
     broker = re.search(r"```toml\n(.*?)```", guide, re.S)[1]
     broker = broker.replace('"faultline"', json.dumps(str(FAULTLINE)))
     for seed in (1, 2, 3):  # The seed decides whether a member stays silent, or does not revoke.

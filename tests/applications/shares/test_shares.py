@@ -164,7 +164,7 @@ def test_a_worker_with_franz_go_holds_unless_it_accepts_early(tmp_path):
 
 @pytest.mark.nightly(every=7)
 def test_the_fixed_java_example_holds(tmp_path):
-    """The faulty version runs with the page docs/applications/share-groups.md."""
+    """The faulty version runs with the page docs/guides/applications/share-groups.md."""
     command = runtimes.java_command(tmp_path, "applications/java", "Worker")
     options = *runtimes.BILLING, "--faults", "kill", "--settle", "10s"
     held = app(FAULTLINE, tmp_path, *options, "--", *command, "fixed")

@@ -1,5 +1,5 @@
 """Runs the same faults on processes of Apache Kafka and on the simulator's profile "kafka-4".
-docs/testing/fidelity.md describes the method.
+docs/concepts/fidelity.md describes the method.
 
 The runs on Kafka are kept in build/fidelity: a second call goes on where the first one ended, or
 only simulates.
