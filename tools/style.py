@@ -16,6 +16,7 @@ import pathlib
 import re
 import subprocess
 import sys
+from collections.abc import Iterator
 
 COLUMNS_MAX = 100
 FOLDER_FILES_MAX = 45
@@ -35,6 +36,7 @@ CHECKED = (
     ".ci/run",
     ".ci/nightly",
     ".service",
+    "prometheus/alerts.yml",
     ".fish",
     "Containerfile",
     "debian/rules",
@@ -53,8 +55,9 @@ NOT_APP_CORE = "/cli/|/servers/|/project/(compose|images)|/init/task_queues"
 APP_CORE = rf"(harness/programs|app(?!{NOT_APP_CORE}))/.*\.(h|cc)"
 OTHER_SERVER_NAMES = {"amqp", "jet ?stream", "mysql", "mongo", "postgresql", "rabbit"}
 
-# The program prints these pages.
-GENERATED = ("docs/broker/settings.md", "docs/internals/system-calls.md")
+# `./dev docs --write` makes these pages.
+GENERATED = "docs/reference/generated/"
+MANUAL_WORDS_MAX = 80_000
 
 UNBREAKABLE = (
     (".md", r"^ *\|"),  # a row of a table
@@ -189,7 +192,7 @@ def long_lines(tree):
     for path, text in tree.items():
         lines = prose_of(text) if path.endswith(".md") else lines_of(text)
         widths = {number: len(line) for number, line in lines if len(line) > COLUMNS_MAX}
-        if widths and path not in GENERATED:
+        if widths and not path.startswith(GENERATED):
             for number in widths.keys() - unbreakable_lines(path, text):
                 yield (
                     path,
@@ -342,6 +345,29 @@ def broken_references(tree):
                     yield path, number, f"{target} has no heading #{anchor}"
 
 
+def broken_manual_paths(tree: dict[str, str]) -> Iterator[tuple[str, int, str]]:
+    """Checks the pages and headings that the program prints, and that comments and scripts name."""
+    for path, text in tree.items():
+        if path.endswith(".md") or path.startswith(("tools/style.py", "tests/compatibility/")):
+            continue
+        # A long message is several string literals.
+        joined = re.sub(r'"(\s*\n\s*)"(?=\S)', "", text)
+        for page, anchor in set(re.findall(r"\b(docs/[\w/-]+\.md)(?:#([\w-]+))?", joined)):
+            number = text.count("\n", 0, max(text.find(page), 0)) + 1
+            if page not in tree:
+                yield path, number, f"the manual has no {page}"
+            elif anchor and anchor not in anchors_of(tree[page]):
+                yield path, number, f"{page} has no heading #{anchor}"
+
+
+def long_manual(tree: dict[str, str]) -> Iterator[tuple[str, int, str]]:
+    """Counts as `wc -w` does, with tables and code blocks."""
+    written = (path for path in tree if path.startswith("docs/") and not path.startswith(GENERATED))
+    words = sum(len(tree[path].split()) for path in written)
+    if words > MANUAL_WORDS_MAX:
+        yield "docs", 1, f"the written pages have {words} words; the limit is {MANUAL_WORDS_MAX}"
+
+
 CHECKS = (
     long_lines,
     retired_words,
@@ -351,7 +377,9 @@ CHECKS = (
     unused_functions,
     servers_in_core,
     broken_references,
+    broken_manual_paths,
     broken_fences,
+    long_manual,
 )
 
 
@@ -361,6 +389,7 @@ def self_test():
         "lib/a.py": f"a = '''\n {long}'''",
         "lib/a.toml": f"a = {{ {long} = 1 }}\nb = '{long}'",
         "lib/a_test.cc": f'auto a = R"(\n{long})";',
+        GENERATED + "a.md": "a " * MANUAL_WORDS_MAX,
         "docs/fences.md": "1. a\n   ```c++\n   a ~~~\n   ```\n````\n```sh\n````\n~~~\n```\n~~~\n",
         "app/servers/nats/a.cc": "// A.\nint nats;",
         "app/a.cc": "// NATS.\nint gnats;  // Of NATS.",
@@ -399,7 +428,10 @@ def self_test():
         (broken_references, {"docs/b.md": "[b](c.md)"}),
         (broken_references, {"docs/b.md": "[b](a.md#c)"}),
         (broken_references, {"docs/b.md": "`lib/b.h`"}),
-        (broken_references, {"lib/b.cc": "// See docs/b.md."}),
+        (broken_references, {"lib/b.cc": "// See lib/b.h."}),
+        (broken_manual_paths, {"lib/b.cc": '// B.\nauto b = "See docs/"\n  "b.md";'}),
+        (broken_manual_paths, {"lib/b.cc": '// B.\nauto b = "See docs/a.md#c";'}),
+        (long_manual, {"docs/b.md": "b\n" * MANUAL_WORDS_MAX}),
         (broken_fences, {"docs/b.md": "   ``` ./dev build\n   ```"}),
         (broken_fences, {"docs/b.md": "```cpp int b;\n```"}),
         (broken_fences, {"docs/b.md": "~~~sh make all\n~~~"}),

@@ -4,14 +4,17 @@
 #include <limits>
 #include <nlohmann/json.hpp>
 #include <type_traits>
+#include <utility>
 #include <variant>
 #include <vector>
 
+#include "broker/protocol/api.h"
 #include "checkers/rules.h"
 #include "harness/faults/fault_kind.h"
 #include "harness/system.h"
 #include "harness/systems/broker/assess/settings.h"
 #include "harness/systems/broker/assess/standard_faults.h"
+#include "harness/systems/kafka/spec/differences.h"
 #include "harness/systems/operations/settings.h"
 #include "health/ids.h"
 #include "zookeeper/server/config.h"
@@ -179,6 +182,23 @@ std::string reference_tables(const CommandDescription& program,
   }
   for (const zookeeper::ServerKey& key : zookeeper::server_keys())
     tables["zookeeper_settings"].push_back(zookeeper_setting_row(key));
+  for (const protocol::ApiInfo& api : protocol::apis) {
+    tables["requests"].push_back({{"name", api.name},
+                                  {"key", std::to_underlying(api.key)},
+                                  {"min", api.min_version},
+                                  {"max", api.max_version},
+                                  {"advertised_min", api.advertised_min},
+                                  {"flexible_since", api.flexible_since}});
+  }
+  for (const harness::KafkaDifference& difference : harness::kafka_differences()) {
+    tables["kafka_differences"].push_back({{"id", difference.id},
+                                           {"text", difference.text},
+                                           {"kafka_3", to_string(difference.in_kafka_3)},
+                                           {"kafka_4", to_string(difference.in_kafka_4)},
+                                           {"when", difference.when},
+                                           {"source", difference.source},
+                                           {"shown_by", difference.shown_by}});
+  }
   tables["assess"] = assess_table();
   tables["exempt_settings"] = exemption_table();
   return tables.dump(2);

@@ -1,7 +1,6 @@
-"""Tests what the program says about itself: the reference of settings, the manual, completion, and
-its readiness for systemd."""
+"""Tests what the program says about itself: the man pages, completion, and its readiness for
+systemd."""
 
-import difflib
 import os
 import pathlib
 import re
@@ -42,22 +41,6 @@ def completions(line):
 
 
 class Reference(unittest.TestCase):
-    def test_the_generated_pages_are_what_the_program_prints(self):
-        for name, path in (
-            ("settings", "docs/broker/settings.md"),
-            ("system-calls", "docs/internals/system-calls.md"),
-        ):
-            page = (ROOT / path).read_text()
-            changes = "\n".join(
-                difflib.unified_diff(
-                    page.splitlines(), output_of("reference", name).splitlines(), n=0
-                )
-            )
-            if changes:
-                self.fail(
-                    f"the page is stale:\n{changes}\nRun: ./dev faultline reference {name} > {path}"
-                )
-
     @pytest.mark.needs("app")
     @pytest.mark.ci
     def test_the_manual_and_the_completion_have_every_command_and_option_of_the_help(self):
