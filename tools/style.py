@@ -36,7 +36,6 @@ CHECKED = (
     ".ci/run",
     ".ci/nightly",
     ".service",
-    "prometheus/alerts.yml",
     ".fish",
     "Containerfile",
     "debian/rules",

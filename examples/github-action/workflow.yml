@@ -1,4 +1,4 @@
-# A workflow for a project with a Kafka application, app.py (docs/testing/ci.md). The project has a
+# A workflow for a project with a Kafka application, app.py (docs/guides/testing/ci.md). The project has a
 # copy of packaging/action in .github/actions/faultline, and Faultline's tarball in tools/.
 name: Faults
 on: [push, pull_request]

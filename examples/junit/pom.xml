@@ -1,4 +1,4 @@
-<!-- An application that is tested with the JUnit extension: docs/applications/ci.md. -->
+<!-- An application that is tested with the JUnit extension: docs/guides/applications/ci.md. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>faultline</groupId>

@@ -1,5 +1,5 @@
 # A project of its own, which finds Faultline where `cmake --install` has put it:
-# docs/testing/properties.md.
+# docs/guides/testing/your-own-system.md.
 cmake_minimum_required(VERSION 4.4)
 project(outside LANGUAGES CXX)
 

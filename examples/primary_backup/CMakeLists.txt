@@ -1,5 +1,5 @@
-# A project of its own, which can be copied elsewhere: docs/testing/your-own-system.md. It links
-# nothing of the broker.
+# A project of its own, which can be copied elsewhere: docs/guides/testing/your-own-system.md. It
+# links nothing of the broker.
 cmake_minimum_required(VERSION 4.4)
 project(primary_backup LANGUAGES CXX)
 if(PROJECT_IS_TOP_LEVEL)

@@ -1,7 +1,7 @@
 """A property for Faultline: no offset is acknowledged for two different records.
 
 It reads a history from stdin, and prints a line for each violation. The format of the history is in
-docs/checkers/history-format.md. "op N" makes the report point at that operation.
+docs/reference/history-format.md. "op N" makes the report point at that operation.
 """
 
 import json

@@ -1,6 +1,6 @@
 // Kafka Streams counts the words of topic "lines" into topic "counts", exactly once. It needs a
 // consumer group, transactions and a compacted topic for its state, and has no line that is special
-// to Faultline. To run it: docs/broker/tested-clients.md.
+// to Faultline. To run it: docs/reference/tested-clients.md.
 
 import java.util.List;
 import java.util.Locale;

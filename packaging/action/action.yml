@@ -1,4 +1,4 @@
-# A GitHub Action around `faultline app` and `faultline run` (docs/testing/ci.md). The work is in
+# A GitHub Action around `faultline app` and `faultline run` (docs/guides/testing/ci.md). The work is in
 # run.py, which can be tested without GitHub.
 name: Faultline
 description: Test an application under faults, show the result, and keep the report of a failure

@@ -1,6 +1,6 @@
 # Alerts for Faultline clusters. Each cluster is one job of Prometheus, whose name begins with
-# "faultline". docs/broker/monitoring.md explains them, and tests/interop/test_prometheus.py makes
-# each of them fire.
+# "faultline". docs/guides/servers/monitor.md explains them, and tests/interop/test_prometheus.py
+# makes each of them fire.
 groups:
   - name: faultline
     rules:

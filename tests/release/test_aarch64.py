@@ -76,7 +76,7 @@ class Aarch64(unittest.TestCase):
             files_of_tree(
                 "tests/supervisor/*.py",
                 "tests/support/program.py",
-                "docs/internals/system-calls.md",
+                "docs/reference/generated/system-calls.md",
             )
             | {f"lib/{path.name}": path for path in libraries}
             | {"supervise": supervise},

@@ -16,7 +16,7 @@ from support.program import BUILD
 # This file imports nothing of pytest, because it also runs in an emulated machine without it.
 SUPERVISE = os.environ.get("FAULTLINE_SUPERVISE") or str(BUILD / "tests/supervisor/supervise")
 RECORD = [sys.executable, "-B", str(Path(__file__).with_name("record.py"))]
-PAGE = Path(__file__).resolve().parents[2] / "docs/internals/system-calls.md"
+PAGE = Path(__file__).resolve().parents[2] / "docs/reference/generated/system-calls.md"
 
 
 def recorded(*command):

@@ -81,7 +81,9 @@ def project_keys_page(schema: Json) -> str:
     blocks = []
     for path, keys in tables_in(schema, ""):
         rows = [project_key_row(key, value) for key, value in keys.items()]
-        blocks += [f"## {table_header(path)}", table(["key", "values", "meaning"], rows)]
+        repeats_top = path and keys.keys() <= schema["properties"].keys()
+        text = "It has the same keys." if repeats_top else table(["key", "values", "meaning"], rows)
+        blocks += [f"## {table_header(path)}", text]
     return page(
         "Keys of faultline.toml",
         "`faultline reference schema`",

@@ -33,7 +33,7 @@ FAULT_GROUPS = {
 def values_of(key: Json, has_word_table: bool) -> str:
     text = key["type"]
     if key["words"]:
-        text = "see below" if has_word_table else codes(key["words"])
+        text = "the words below" if has_word_table else codes(key["words"])
     if key["path"].endswith(".kind"):
         text = "[a fault](faults.md)"
     if key["max"]:
@@ -44,13 +44,14 @@ def values_of(key: Json, has_word_table: bool) -> str:
         text += ', or "forever"'
     if key["range"]:
         text += "; or a range"
-    return f"a list: {text}" if key["list"] and text else text
+    return f"list of {text}" if key["list"] and text else text
 
 
 def default_of(key: Json) -> str:
     if key["required"]:
         return "required"
-    return "" if key["default"] in (None, '""', "[]") else code(key["default"])
+    # A value that means "not stated" may have no name.
+    return "" if key["default"] in (None, '""', '"?"', "[]") else code(key["default"])
 
 
 def key_blocks(keys: list[Json], system: str, meanings: Meanings) -> Iterator[str]:
@@ -60,7 +61,7 @@ def key_blocks(keys: list[Json], system: str, meanings: Meanings) -> Iterator[st
         if not path.startswith(SERVER_PROGRAMS):
             tables[path].append((name, key))
 
-    for path, members in tables.items():
+    for path, members in sorted(tables.items(), key=lambda table: table[0] != ""):
         sources = f"{system}/{path}", path or "top", SHARED_KEYS.get(path, "")
         rows, word_tables = [], []
         for name, key in members:
@@ -83,7 +84,7 @@ def scenario_keys_page(systems: list[Json]) -> str:
     described = list(common)
     for system in systems:
         own = [key for key in system["keys"] if key not in described]
-        described += own
+        described += [key for key in own if key["path"].startswith("program[]")]
         blocks += [f'## `system = "{system["name"]}"`', meanings.of(system["name"], "systems")]
         blocks += key_blocks(own, system["name"], meanings)
     meanings.check()

@@ -19,7 +19,7 @@ def zookeeper_settings_section(settings: list[Json]) -> str:
     meanings = Meanings("zookeeper_settings")
     rows = []
     for key in settings:
-        default = "" if key["default"] in (None, "") else json.dumps(key["default"]).strip('"')
+        default = "" if key["default"] in (None, "", -1) else json.dumps(key["default"]).strip('"')
         values = ""
         if "min" in key:
             values = f"{key['min']} to {key['max']}" if "max" in key else f"{key['min']} or more"

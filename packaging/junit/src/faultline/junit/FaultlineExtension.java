@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
  * Supplies parameters of the type {@link Faultline}. The clusters of a test stop after that test,
- * and those of a BeforeAll method stop after the class. The guide is docs/applications/ci.md.
+ * and those of a BeforeAll method stop after the class. The guide is docs/guides/applications/ci.md.
  */
 public final class FaultlineExtension
     implements ParameterResolver, AfterEachCallback, AfterAllCallback {
