@@ -1,6 +1,7 @@
 // The rows of kafka_differences(). A result lists them in this order, so among the named ones those
 // that hide or cause a loss come first.
 #include <algorithm>
+#include <vector>
 
 #include "harness/system.h"
 #include "harness/systems/kafka/spec/differences.h"
@@ -37,11 +38,19 @@ Duration server_time(const Exposure& run, std::string_view key) {
   return 1ms * std::min(server_range(run.scenario(), key).low, run.longest_run() / 1ms);
 }
 
-bool may_redeliver(const Exposure& run) {
-  return run.has_share_group([&](const ShareGroup& group) {
-    return run.is_disturbed() || run.has_failover() || group.stay || group.rewind_every ||
-           group.release.numerator + group.late.numerator + group.poison.numerator > 0 ||
-           group.work.high + group.every.high >= lock_duration_of(run.scenario(), group);
+// LogConfig::checkpoint_bytes is the amount after which our log syncs by itself.
+bool may_write_checkpoint_bytes(const Exposure& run) {
+  constexpr std::int64_t checkpoint_bytes = 64 << 20;
+  const std::vector<Producer>& all = run.spec().producers;
+  return std::ranges::any_of(all, [&](const Producer& one) {
+    const Duration pause = one.rate > 0 ? Duration(1s) / one.rate : one.every.low;
+    const std::int64_t sends =
+        one.sends > 0 ? one.sends : run.scenario().duration / std::max<Duration>(pause, 1us);
+    std::int64_t enough = checkpoint_bytes;
+    for (const std::int64_t factor :
+         {one.count, one.batch.high, one.value_bytes.high, std::int64_t{std::ssize(all)}})
+      enough /= std::max<std::int64_t>(factor, 1);
+    return sends > enough;
   });
 }
 
@@ -176,6 +185,21 @@ constexpr KafkaDifference rows[] = {
          },
      .source = "LogSegment",
      .shown_by = nightly},
+    {.id = "background-syncs",
+     .subject = "syncs of closed segments and large logs",
+     .text =
+         "without flush.messages, our log syncs after each 64 MiB, and its closed segments at "
+         "the next check of retention. Kafka syncs only a segment that it has just closed. So a "
+         "power loss takes other records",
+     .when = "a server can lose power, and it sets the size or the time of segments, or can write "
+             "64 MiB",
+     .can_meet =
+         [](const Exposure& run) {
+           return run.hits_server_with({FaultKind::power_loss}) &&
+                  (may_write_checkpoint_bytes(run) ||
+                   run.states({"segment.bytes", "log.segment.bytes", "segment.ms", "log.roll.ms"}));
+         },
+     .source = "UnifiedLog"},
     {.id = "full-disk",
      .subject = "a full disk",
      .text = "a broker with a full disk goes on, where Kafka's stops. To see that, use the fault "
@@ -333,13 +357,33 @@ constexpr KafkaDifference rows[] = {
      .shown_by = differential},
     {.id = "share-redelivery",
      .subject = "the order of share redeliveries",
-     .text = "when a record of a share group nears its delivery limit, our leader delivers it "
-             "before later records. Kafka delivers records with fewer attempts first",
+     .text = "our leader delivers a released record of a share group again at once. Kafka skips it "
+             "until the release is stored, and delivers later records first",
      .in_kafka_3 = absent,
-     .when = "a share group can get a record again",
-     .can_meet = may_redeliver,
+     .when = "the members of a share group release records",
+     .can_meet =
+         [](const Exposure& run) {
+           return run.has_share_group([](const ShareGroup& group) {
+             return group.release.numerator > 0 || group.poison.numerator > 0;
+           });
+         },
      .source = "SharePartition",
-     .shown_by = conformance},
+     .shown_by = nightly},
+    {.id = "share-close",
+     .subject = "locks of a share consumer that leaves",
+     .text =
+         "when a share session ends, our leader releases all its records. Kafka leaves those of "
+         "partitions that the member has given up locked until their time is over",
+     .in_kafka_3 = absent,
+     .when = "a share group has several members, which leave or meet faults",
+     .can_meet =
+         [](const Exposure& run) {
+           return run.has_share_group([&](const ShareGroup& group) {
+             return group.count > 1 && (group.stay || group.rewind_every || run.is_disturbed());
+           });
+         },
+     .source = "SharePartitionManager",
+     .shown_by = differential},
     {.id = "share-first-assignment",
      .subject = "the first assignment of a share group",
      .text = "our share groups get a new partition with the first heartbeat. Kafka's get it with a "
