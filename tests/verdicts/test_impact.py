@@ -63,13 +63,14 @@ def test_a_failure_comes_before_the_records_that_a_share_group_dropped(tmp_path)
 
 
 def test_a_run_that_stalls_counts_the_same_replaced_records_as_one_that_ends(tmp_path):
-    text = """duration = "3s"
-        topic = [{ name = "t", config = { "flush.messages" = 1000000 } }]
-        producer = [{ name = "w" }]
-        consumer = [{ name = "r" }]
+    text = """duration = "4s"
+        topic = [{ name = "orders", config = { "flush.messages" = 1000000 } }]
+        producer = [{ name = "writer" }]
+        consumer = [{ name = "reader" }]
         fault = [{ at = "2s", kind = "power_loss", restart_after = "100ms" }]"""
     lost = run(tmp_path, text, [], "--json", status=1).json["impact"]["acks_all"]["lost"]
-    stalled = run(tmp_path, text, ["liveness.bound=1ns"], "--json", "--history", "h", status=1).json
-    assert "no-progress" in {finding["anomaly"] for finding in stalled["seeds"][0]["findings"]}
+    stalled = run(tmp_path, text, ["liveness.bound=1ms"], "--json", "--history", "h", status=1).json
+    found = {finding["anomaly"] for finding in stalled["seeds"][0]["findings"]}
+    assert "no-progress" in found and "lost-write" not in found
     assert stalled["impact"]["acks_all"]["lost"] == lost > 0
     assert f" {lost} of " in faultline("check", "h", status=1, cwd=tmp_path).stdout.split("\n")[0]

@@ -76,19 +76,20 @@ def test_text_json_and_report_name_all_differences_that_the_scenario_can_meet(ru
         producer = [{ name = "w" }]
         fault = [{ at = "1s", kind = "clock_step", by = "1h" }]
         chaos.disk_full = { every = "1s", for = "10ms" }"""
-    said = " ".join(run(text, "kafka-4", "--out", "out").stdout.split())
+    said = " ".join(run(text, "kafka-4").stdout.split())
     assert "unlike Kafka expiry after a broker's clock jumps ahead, a full disk (" in said
 
     stated = run(text, "kafka-4", "--json").json["conditions"]["unlike Kafka"]
     assert "expires no records" in stated and "full disk goes on" in stated
-    assert "expires no records" in next(tmp_path.glob("out/**/report.html")).read_text()
+    faultline("report", "s.toml", "--set=like=kafka-4", "--out=r.html", cwd=tmp_path)
+    assert "expires no records" in (tmp_path / "r.html").read_text()
 
 
 @pytest.mark.parametrize(("fault", "is_named"), [("lost-disk", True), ("kill-leader", False)])
 def test_an_assessment_names_the_differences_of_its_faults(tmp_path, fault, is_named):
     (tmp_path / "server.properties").write_text("process.roles=broker,controller\n")
-    options = "--faults", fault, "--seeds=1", "--jobs=1", "--json"
+    options = "--faults", fault, "--seeds=1", "--table-only", "--jobs=1", "--json"
     result = faultline(
-        "assess", "server.properties", *options, status=ANY_STATUS, cwd=tmp_path
+        "assess", "--broker=server.properties", *options, status=ANY_STATUS, cwd=tmp_path
     ).json
     assert ("static quorum" in result["simulated"].get("unlike_Kafka", "")) == is_named

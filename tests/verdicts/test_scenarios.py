@@ -87,7 +87,8 @@ VALID = {
     + 'fault = [{ at = "500ms", kind = "stop", restart_after = "1s" }]',
     "rare assignments of a share group": settings(group_share_assignment_interval_ms=40000)
     + settings(group_share_max_assignment_interval_ms=40000)
-    + 'topic = [{ name = "t", partitions = 2 }]\nshare_group = [{ name = "s" }]\n'
+    + 'topic = [{ name = "t", partitions = 2 }]\n'
+    + 'share_group = [{ name = "s", poison = 0, reject = 0 }]\n'
     + WRITER
     + 'fault = [{ at = "1s", kind = "kill", node = "s-0", restart_after = "100ms" }]',
     "a negative limit": settings(log_retention_bytes=-5) + THREE,
@@ -291,7 +292,7 @@ def test_retention_takes_records_from_a_group_in_a_compacted_topic_too(run):
 
 def test_retention_takes_records_from_a_share_group(run):
     text = EXPIRING + settings(log_retention_ms=500) + TOPIC + WRITER + READER
-    text += 'share_group = [{ name = "q", poison = 0, reject = 0, late = 0 }]\n'
+    text += 'share_group = [{ name = "q", poison = 0, reject = 0, release = 0 }]\n'
     assert first_line(run(text, duration="3s")) == "valid: 1 of 1 seed"
     text += 'fault = [{ at = "500ms", kind = "kill", node = "q-0", restart_after = "2s" }]\n'
     assert "a group never processed" in first_line(run(text, duration="3s"))

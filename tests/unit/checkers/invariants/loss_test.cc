@@ -103,6 +103,7 @@ TEST_CASE("loss: records that were read and then replaced are lost, also without
   for (std::int64_t i = 0; i < 4; ++i) script.send(1, {i, 10 + i});
   script.poll(2, {{0, 10}, {1, 11}, {2, 12}, {3, 13}});
   script.send(1, {1, 20});  // The log was cut at offset 1.
+  script.poll(4, {{1, 20}});
   std::uint64_t lost = 3;
   LogPromises promises;
   SECTION("the run ends here") {}
