@@ -161,7 +161,11 @@ Outcome<Producer> TransactionMachine::end(Step& step, const std::string& id, con
 /// Handles an EndTxn request for a transaction that has already ended.
 Outcome<Producer> TransactionMachine::end_again(Step& step, const std::string& id,
                                                 Transaction ended, bool commit, FreshId fresh) {
-  if (ended.commits() != commit) return ApiError(ErrorCode::invalid_txn_state);
+  // A commit finds an abort with a new epoch if the transaction has timed out. INVALID_TXN_STATE
+  // would blame the client (KAFKA-20785).
+  const ErrorCode refusal =
+      commit && ended.bumped ? ErrorCode::producer_fenced : ErrorCode::invalid_txn_state;
+  if (ended.commits() != commit) return ApiError(refusal);
   if (ended.holder().epoch != exhausted_epoch) return ended.holder();
   // A transaction timeout has used the last epoch. The timer could not allocate a new producer id,
   // so this request does it.

@@ -77,7 +77,7 @@ TEST_CASE("txn: in version 2, EndTxn without an ongoing transaction follows the 
   const std::map<State, std::vector<ErrorCode>> table{
       {State::empty, {invalid_txn_state, none, producer_fenced, producer_fenced}},
       {State::complete_commit, {invalid_txn_state, none, none, invalid_txn_state}},
-      {State::complete_abort, {invalid_txn_state, none, invalid_txn_state, none}}};
+      {State::complete_abort, {invalid_txn_state, none, producer_fenced, none}}};
   for (const auto& row : table) {
     for (std::size_t column = 0; column < 4; ++column) {
       CAPTURE(name_of(row.first), column);
