@@ -124,6 +124,10 @@ ClientResult<protocol::MetadataResponse> Cluster::ask_metadata(
   protocol::MetadataResponse response = TRY(call_next(informant_, request, {.deadline = deadline}));
   if (response.brokers.empty())
     return ClientError(ErrorCode::broker_not_available, "the broker knows of no broker");
+  for (const auto& topic : response.topics) {
+    if (topic.error_code != ErrorCode::none)
+      observe({protocol::ApiKey::metadata, topic.error_code});
+  }
   return response;
 }
 

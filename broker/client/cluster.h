@@ -20,6 +20,7 @@
 #include "broker/client/connection.h"
 #include "broker/client/kept_connection.h"
 #include "broker/client/metadata.h"
+#include "broker/client/observed_call.h"
 #include "runtime/backoff.h"
 #include "runtime/sync.h"
 
@@ -44,6 +45,9 @@ class Cluster {
 
   const ClusterConfig& config() const { return config_; }
   const Metadata& metadata() const { return metadata_; }
+  void observe(const ObservedCall& call) const {
+    if (config_.observer) config_.observer(call);
+  }
 
   /// The leader, if it is known and its metadata are not stale.
   std::optional<Leader> known_leader(const TopicPartition& partition) const;

@@ -16,14 +16,10 @@
 #include "runtime/backoff.h"
 #include "runtime/network.h"
 
-namespace faultline::protocol {
-enum class ApiKey : std::int16_t;
-enum class ErrorCode : std::int16_t;
-}  // namespace faultline::protocol
-
 namespace faultline::client {
 
 struct ClientSecurity;
+struct ObservedCall;
 
 struct ConnectionConfig {
   std::string client_id = "faultline";  // client.id
@@ -53,9 +49,8 @@ struct ClusterConfig {
   /// records. It has no configuration key, and is set by scenarios that model Kafka's behaviour
   /// (docs/testing/scenarios.md#whose-behaviour).
   bool like_java = false;
-  /// If set, it is told of each error code in a coordinator's response, also of those that the
-  /// client then retries.
-  std::function<void(protocol::ApiKey, protocol::ErrorCode)> on_refusal = {};
+  /// If set, it is told of the error codes that the client gets, also of those that it retries.
+  std::function<void(const ObservedCall&)> observer = {};
 
   /// Errors: invalid_argument; the detail names the setting.
   Result<> validate() const;

@@ -29,8 +29,10 @@ ClientResult<std::int32_t> Coordinator::find(Time deadline) {
   }
 
   const auto take = [this](const auto& found) -> ClientResult<std::int32_t> {
-    if (found.error_code != ErrorCode::none)
+    if (found.error_code != ErrorCode::none) {
+      cluster_.observe({protocol::ApiKey::find_coordinator, found.error_code});
       return ClientError(found.error_code, "FindCoordinator for " + key_);
+    }
     if (std::cmp_less(found.node_id, 0) || found.port <= 0 || found.port > UINT16_MAX) {
       return Error(Errc::malformed, "FindCoordinator names no broker");
     }
@@ -65,7 +67,6 @@ void Coordinator::reach_probe_of(protocol::ApiKey api, std::int32_t broker) {
 /// Converts a response's error code to a ClientError, and forgets the coordinator if it may have
 /// moved.
 ClientError Coordinator::refused(protocol::ApiKey api, ErrorCode code) {
-  if (cluster_.config().on_refusal) cluster_.config().on_refusal(api, code);
   // A coordinator also returns these errors after it has appended records that it could not commit.
   // The next coordinator may have those records.
   const bool moved = code == ErrorCode::not_coordinator ||

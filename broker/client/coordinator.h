@@ -72,12 +72,16 @@ class Coordinator {
     // A response that the coordinator holds back, such as JoinGroup's, must not delay other
     // responses.
     const Lane lane = options.broker_may_wait > Duration{} ? Lane::fetch : Lane::normal;
+    ObservedCall observed = observed_call(request, options);
+    cluster_.observe(observed);
     ClientResult<ResponseTo<Request>> response = cluster_.call(broker, request, options, lane);
     if (!response) {
       broker_.reset();
       return response;
     }
     const protocol::ErrorCode code = error_of(*response);
+    observed.code = code;
+    cluster_.observe(observed);
     if (code != protocol::ErrorCode::none) return refused(Request::api_key, code);
     return response;
   }
@@ -90,6 +94,28 @@ class Coordinator {
   }
 
  private:
+  template <class Request>
+  static ObservedCall observed_call(const Request& request, const CallOptions& options) {
+    using protocol::ApiKey;
+    constexpr ApiKey api = Request::api_key;
+    ObservedCall call{api};
+    if constexpr (api == ApiKey::join_group) call.joins = request.member_id.empty();
+    if constexpr (api == ApiKey::consumer_group_heartbeat || api == ApiKey::share_group_heartbeat) {
+      call.joins = request.member_epoch == 0;
+      call.leaves = request.member_epoch < 0;
+    }
+    if constexpr (api == ApiKey::end_txn) {
+      constexpr protocol::Version raises_epoch_since = 5;
+      call.aborts = !request.committed;
+      call.transaction_version = options.version_max < raises_epoch_since ? 1 : 2;
+    }
+    if constexpr (requires { request.producer_epoch; }) {
+      call.producer_id = request.producer_id;
+      call.producer_epoch = request.producer_epoch;
+    }
+    return call;
+  }
+
   static void reach_probe_of(protocol::ApiKey api, std::int32_t broker);
   ClientError refused(protocol::ApiKey api, protocol::ErrorCode code);
 

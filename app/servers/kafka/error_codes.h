@@ -1,34 +1,18 @@
-// Lists the error codes that Apache Kafka returns for each client request, and whether the request
-// has taken effect in each case. This code does no I/O.
-//
-// Codes that result from a change in the cluster are not listed as retriable, because other faults
-// cause that change for real. For example, a leader change causes FENCED_LEADER_EPOCH, and a pause
-// causes UNKNOWN_MEMBER_ID.
-// Sources: the lists of possible errors in Kafka's response classes; ReplicaManager and the two
-// coordinators.
+// Selects the error codes that a fault can give a request, from the table that the workloads share
+// (harness/systems/kafka/error_table.h). This code does no I/O.
 #pragma once
 
-#include <cstdint>
 #include <span>
 #include <string_view>
 
 #include "broker/protocol/api.h"
 #include "broker/protocol/error_code.h"
+#include "harness/systems/kafka/error_table.h"
 
 namespace faultline::harness {
 
-/// The properties of a request that decide which error codes it can get.
-struct RequestTraits {
-  protocol::Version version = 0;
-  bool has_producer_id = false;    // Applies to Produce.
-  bool is_transactional = false;   // Applies to Produce and InitProducerId.
-  bool has_fetch_session = false;  // Applies to Fetch, ShareFetch and ShareAcknowledge.
-  bool requires_stable = false;    // Applies to OffsetFetch (KIP-447).
-};
-
 struct InjectedError {
-  /// Whether the broker has carried out the request. A read-only request counts as carried out.
-  enum class Effect : std::uint8_t { refused, carried_out, either };
+  using Effect = ErrorEffect;
 
   protocol::ApiKey api{};
   protocol::ErrorCode code{};

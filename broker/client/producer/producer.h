@@ -79,6 +79,7 @@ class Producer {
     BatchNumber epoch;
     protocol::Version produce_version_max;
     std::optional<ClientError> failure;  // The first failure of the open transaction.
+    std::int16_t version = 1;            // Of the transaction protocol.
 
     /// Records a failure. The transaction can no longer commit, so the error is definite.
     void fail(const ClientError& error) {

@@ -52,9 +52,9 @@ void Producer::ask_producer_id() {
   const auto attempt = [&]() -> ClientResult<std::int64_t> {
     const protocol::InitProducerIdResponse response =
         TRY(cluster_.call_next(asked, request, {.deadline = deadline}));
-    if (response.error_code != ErrorCode::none)
-      return ClientError(response.error_code, "InitProducerId");
-    return response.producer_id;
+    if (response.error_code == ErrorCode::none) return response.producer_id;
+    cluster_.observe({protocol::ApiKey::init_producer_id, response.error_code});
+    return ClientError(response.error_code, "InitProducerId");
   };
   const ClientResult<std::int64_t> id = cluster_.retrying(deadline, attempt);
 

@@ -277,6 +277,10 @@ void Producer::settle(const Request& request, const protocol::ProduceResponse& r
         continue;
       }
 
+      ObservedCall observed{protocol::ApiKey::produce, said.error_code};
+      if (transaction_) observed.transaction_version = transaction_->version;
+      cluster_.observe(observed);
+
       std::string detail = to_string(found->queue->partition);
       if (said.error_message.has_value()) detail += ": " + *said.error_message;
       settle(*found->queue, *found->batch,

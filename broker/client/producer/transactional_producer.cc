@@ -73,6 +73,7 @@ ClientResult<> TransactionalProducer::init(Time deadline) {
   state_ = State::without_epoch;
   TRY(producer_.flush(deadline));
   version_ = config_.version.has_value() ? *config_.version : TRY(version_of_cluster(deadline));
+  transaction_.version = version_;
   transaction_.produce_version_max =
       version_ == 1 ? produce_of_version_1 : protocol::last_produce_version_by_name;
   return ask_for_epoch({}, deadline);

@@ -48,8 +48,6 @@ class TransactionalProducer {
   /// Returns whether begin() may be called: the last call was a successful init(), commit() or
   /// abort().
   bool is_ready() const { return state_ == State::ready; }
-  /// Returns the transaction version in use. Requires: init() has succeeded.
-  std::int16_t version() const { return version_; }
   /// Requires: is_ready(). Errors: as init(); PRODUCER_FENCED.
   ClientResult<> begin(Time deadline);
 

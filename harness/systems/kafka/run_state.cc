@@ -4,14 +4,12 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include "broker/catalog/counters.h"
 #include "broker/client/connection.h"
 #include "harness/run/client_pause.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
-#include "harness/systems/kafka/fatal_errors.h"
+#include "harness/systems/kafka/error_causes.h"
 #include "harness/systems/kafka/spec/like.h"
-#include "harness/systems/kafka/spec/server_settings.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/subjects.h"
@@ -25,70 +23,10 @@ namespace {
 // Kafka clients wait up to a second between attempts, which is too long for a run of a few seconds.
 constexpr BackoffConfig quick_backoff{10ms, 200ms};
 
-// Returns whether the error means that a coordinator or a leader has fenced the client.
-bool is_fencing(protocol::ErrorCode code) {
+bool is_refused_login(protocol::ErrorCode code) {
   using enum protocol::ErrorCode;
-  switch (code) {
-    case illegal_generation:
-    case unknown_member_id:
-    case rebalance_in_progress:
-    case stale_member_epoch:
-    case fenced_member_epoch:
-    case fenced_instance_id:
-    case unreleased_instance_id:
-    case group_max_size_reached:
-    case producer_fenced:
-    case invalid_producer_epoch:
-    case invalid_txn_state:
-    case transaction_abortable:
-    case out_of_order_sequence_number: return true;
-    default: return false;
-  }
-}
-
-// Kafka does not sync the offsets topic, so a power loss can erase a whole group.
-bool has_lost_group(const RunState& state, protocol::ErrorCode code) {
-  return code == protocol::ErrorCode::group_id_not_found &&
-         (is_like_kafka(state.scenario) || state.has_lost_cluster());
-}
-
-// Returns whether an expired transactional id could explain the error. Clock steps count, because a
-// coordinator measures idle time on its wall clock.
-bool has_id_expired(const RunState& state, protocol::ErrorCode code) {
-  if (code != protocol::ErrorCode::invalid_producer_id_mapping) return false;
-  if (state.has_lost_cluster()) return true;
-  // When its epochs are used up, an id gets another producer, and forgets a fenced one.
-  if (state.run.skips(
-          first_value(counters::transaction_epoch, 0) != 0,
-          "refusals of unknown producers in runs that use up the epochs of transactional ids"))
-    return true;
-  Duration steps{};
-  for (const FaultSpec& fault : state.scenario.faults) {
-    if (fault.kind == FaultKind::clock_step) steps += std::chrono::abs(fault.by->low);
-  }
-  return steps + state.run.world.now().time_since_epoch() >=
-         std::chrono::milliseconds(server_number(state.scenario, "transactional.id.expiration.ms"));
-}
-
-// Returns whether the topic's settings have a limit that can refuse a record of the workload.
-bool is_refused_by_limit(const Scenario& scenario, protocol::ErrorCode code) {
-  const auto is_stated = [&](std::string_view key, std::string_view broker_key) {
-    return std::ranges::any_of(spec_of(scenario).topics, [&](const Topic& topic) {
-      const std::vector<std::string_view> values =
-          topic_values(scenario, topic.name, key, broker_key, "");
-      return values.size() > 1 || !values.front().empty();
-    });
-  };
-  using enum protocol::ErrorCode;
-  switch (code) {
-    case invalid_timestamp:
-      return limits_future_timestamps(scenario) ||
-             is_stated("message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms") ||
-             is_stated("message.timestamp.after.max.ms", "log.message.timestamp.after.max.ms");
-    case message_too_large: return is_stated("max.message.bytes", "message.max.bytes");
-    case record_list_too_large: return is_stated("segment.bytes", "log.segment.bytes");
-    default: return false;
-  }
+  return code == sasl_authentication_failed || code == unsupported_sasl_mechanism ||
+         code == illegal_sasl_state;
 }
 
 }  // namespace
@@ -188,11 +126,27 @@ void RunState::check_error(const std::string& node, const client::ClientError& e
 void RunState::check_coordinator_error(const std::string& node, const client::ClientError& error) {
   groups.fenced_calls += error.code == protocol::ErrorCode::producer_fenced ||
                          error.code == protocol::ErrorCode::invalid_producer_epoch;
-  if (error.is_transport()) return check_error(node, error);
-  if (error.retriable() || is_fencing(error.code)) return;
-  const bool is_expected = has_lost_group(*this, error.code) || has_id_expired(*this, error.code) ||
-                           is_refused_by_limit(scenario, error.code);
-  if (!is_expected) unexpected_error_at(node, error);
+  if (is_refused_login(error.code)) unexpected_error_at(node, error);
+  check_error(node, error);
+}
+
+void RunState::observe(const std::string& node, const client::ObservedCall& call) {
+  using protocol::ErrorCode;
+  ClientPast& past = client_pasts[node];
+  // check_error() reports UNKNOWN_SERVER_ERROR, for any client.
+  if (call.code && call.code != ErrorCode::none && call.code != ErrorCode::unknown_server_error) {
+    const auto holds = [&](ErrorCause cause) { return cause_holds(cause, *this, node, call); };
+    if (std::optional<std::string> mistake = mistake_in_response(call, holds)) {
+      std::string variant =
+          fmt::format("fatal-error/{}/{}", protocol::to_string(call.api), to_string(*call.code));
+      // A client may retry such a code many times a second.
+      const bool is_known = std::ranges::any_of(unexpected_errors, [&](const UnexpectedError& one) {
+        return one.node == node && one.variant == variant;
+      });
+      if (!is_known) unexpected_error(node, std::move(variant), *std::move(mistake));
+    }
+  }
+  past.note(call, now());
 }
 
 void RunState::unexpected_error_at(const std::string& node, const client::ClientError& error,
@@ -220,13 +174,8 @@ client::ClusterConfig RunState::cluster_config(const std::string& client_id,
 client::ClusterConfig RunState::application_config(const std::string& client_id,
                                                    Duration request_timeout) {
   client::ClusterConfig config = cluster_config(client_id, request_timeout);
-  config.on_refusal = [this, client_id](protocol::ApiKey request, protocol::ErrorCode code) {
-    if (is_not_retried(request, code))
-      unexpected_error(
-          client_id,
-          fmt::format("fatal-error/{}/{}", protocol::to_string(request), to_string(code)),
-          fmt::format("{} got {}, which the Java client 3.3.1 does not retry",
-                      protocol::to_string(request), to_string(code)));
+  config.observer = [this, client_id](const client::ObservedCall& call) {
+    observe(client_id, call);
   };
   if (spec.old_versions)
     sample_versions(config.connection, client_source(client_id).stream("versions"));

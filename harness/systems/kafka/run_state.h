@@ -18,6 +18,7 @@
 #include "broker/client/record.h"
 #include "checkers/finding_list.h"
 #include "harness/run/run.h"
+#include "harness/systems/kafka/client_past.h"
 #include "harness/systems/kafka/cluster/cluster_view.h"
 #include "harness/systems/kafka/rule_sets.h"
 #include "harness/systems/kafka/spec/spec.h"
@@ -52,7 +53,7 @@ struct AdminTally {
 struct TestResult {
   enum class Outcome : std::uint8_t {
     passed,
-    differs,  // It has passed, without steps in which Apache Kafka is known to differ from us.
+    differs,  // It has passed, with a response of Apache Kafka's where that differs from ours.
     failed,
     unsupported,  // The brokers do not list a request that it needs.
     skipped,      // It needs another cluster, or another setting.
@@ -62,6 +63,7 @@ struct TestResult {
   std::string name;
   Outcome outcome = Outcome::passed;
   std::string detail{};
+  bool has_broken_cluster = false;  // The later tests need new brokers.
 };
 
 /// Returns whether the client did not send a request, because the broker does not list it.
@@ -103,6 +105,8 @@ struct RunState : WorkloadState {
               std::uint64_t things = 1);
   void check_error(const std::string& node, const client::ClientError& error) override;
   void check_coordinator_error(const std::string& node, const client::ClientError& error) override;
+  /// Notes a call of a workload's client, and checks its error code (error_table.h).
+  void observe(const std::string& node, const client::ObservedCall& call);
   client::ClusterConfig cluster_config(const std::string& client_id,
                                        Duration request_timeout) const override;
   client::ClusterConfig application_config(const std::string& client_id,
@@ -137,6 +141,7 @@ struct RunState : WorkloadState {
 
   // These members change, and exist only in memory.
   std::vector<UnexpectedError> unexpected_errors;
+  std::map<std::string, ClientPast> client_pasts;  // By node.
   /// The times in these findings count from the start of the run.
   checkers::FindingList seen_inside;
   /// Retention or a request may have deleted the records below this offset.

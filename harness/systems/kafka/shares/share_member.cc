@@ -106,7 +106,7 @@ class ShareMemberLoad {
     while (stays()) {
       const auto batch = static_cast<std::int32_t>(spec_.batch);
       auto polled = consumer.poll(share_fetch_wait, state_.stopping ? draining_records : batch);
-      if (!polled) note(polled.error());
+      if (!polled) state_.check_coordinator_error(node_, polled.error());
       if (polled && !polled->empty()) {
         for (client::AcquiredRecord& record : *polled) take(std::move(record), held);
         TRY(rest(spec_.work));
@@ -121,13 +121,6 @@ class ShareMemberLoad {
     }
     std::ignore = consumer.close(within(times_.request + 2 * share_fetch_wait));
     return {};
-  }
-
-  void note(const client::ClientError& error) {
-    const bool awaits_upgrade =
-        error.code == ErrorCode::unsupported_version && !state_.spec.cluster.first_config.empty();
-    if (!error.is_cancelled() && !awaits_upgrade && error.code != ErrorCode::group_max_size_reached)
-      state_.unexpected_error_at(node_, error);
   }
 
   // A late acknowledgement comes just before or some time after the end of its lock.

@@ -24,28 +24,7 @@ constexpr Duration java_call_time = 60s;
 
 bool refuses_admission(ErrorCode code) {
   return code == ErrorCode::group_max_size_reached || code == ErrorCode::unreleased_instance_id ||
-         code == ErrorCode::inconsistent_group_protocol;
-}
-
-// The settings may forbid a group to change its protocol, or allow too few members for that.
-bool keeps_protocol(const Scenario& scenario, const Members& spec, ErrorCode code) {
-  if (code != ErrorCode::group_id_not_found && code != ErrorCode::inconsistent_group_protocol)
-    return false;
-  const auto modern = std::ranges::count(spec.protocols, GroupProtocol::consumer);
-  if (modern == 0 || modern == std::ssize(spec.protocols)) return false;
-
-  const ConfigMap& stated = spec_of(scenario).cluster.config;
-  const auto policy = stated.find("group.consumer.migration.policy");
-  return stated.contains("group.consumer.max.size") ||
-         (policy != stated.end() && policy->second.text != "bidirectional");
-}
-
-// As in Kafka, a group's record names only one assignor. A coordinator that has loaded "range"
-// refuses a cooperative member until the other members have rejoined.
-bool lacks_assignor(const Members& spec, ErrorCode code) {
-  return code == ErrorCode::inconsistent_group_protocol &&
-         std::ranges::count(spec.protocols, GroupProtocol::classic) > 0 &&
-         std::ranges::count(spec.protocols, GroupProtocol::cooperative) > 0;
+         code == ErrorCode::inconsistent_group_protocol || code == ErrorCode::group_id_not_found;
 }
 
 // The first member subscribes to all topics, so that the group must consume all of them. The other
@@ -330,10 +309,8 @@ void Member::note_catching_up(const std::vector<client::ConsumerRecord>& records
 std::string Member::note(const client::ClientResult<>& result) {
   if (result) return {};
   const client::ClientError& error = result.error();
-  const bool is_kept_out =
-      lacks_assignor(spec_, error.code) || keeps_protocol(state_.scenario, spec_, error.code);
-  if (is_kept_out || refuses_admission(error.code)) life_.refusal = to_string(error);
-  if (!is_kept_out) state_.check_coordinator_error(life_.node, error);
+  if (refuses_admission(error.code)) life_.refusal = to_string(error);
+  state_.check_coordinator_error(life_.node, error);
   return state_.groups.last_errors[spec_.name] = to_string(error);
 }
 

@@ -103,7 +103,6 @@ class PipelineLoad {
 
     const bool aborts = aborts_.chance(spec_.abort) && !state_.stopping;
     ClientResult<> result = fill(*begun);
-    if (!result) check_state_error(result.error());
     begun->may_commit = result && !aborts;
     state_.recorder.set_decided(begun->operation);
     if (begun->may_commit) {
@@ -117,14 +116,6 @@ class PipelineLoad {
     begun->complete(state_, outcome,
                     result && aborts ? "aborted on purpose" : member_.note(result));
     return outcome == Outcome::ok;
-  }
-
-  // Under version 2 the end of a transaction changes the epoch. So a write to one that has timed
-  // out is refused for its epoch, from which a client can recover (KIP-588, KIP-890).
-  void check_state_error(const client::ClientError& error) {
-    if (producer_.version() >= 2 && error.code == protocol::ErrorCode::invalid_txn_state)
-      state_.unexpected_error(life_.node, "fatal-error/INVALID_TXN_STATE",
-                              "a write in a transaction of version 2 got " + to_string(error));
   }
 
   BegunTransaction begin_in_history(const std::vector<client::ConsumerRecord>& records) {

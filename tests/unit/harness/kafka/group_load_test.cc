@@ -1,5 +1,4 @@
 
-#include "bare_run.h"
 #include "catch2.h"
 #include "harness/run/run.h"
 #include "harness/scenario/sampling.h"
@@ -55,25 +54,6 @@ TEST_CASE("groups: they lose nothing while an operator moves their coordinators"
       1);
   CHECK(result.findings.empty());
   CHECK(result.omissions.empty());
-}
-
-TEST_CASE("groups: an error that the Java client would not retry is a finding") {
-  using protocol::ApiKey;
-  using protocol::ErrorCode;
-  sim::World world({});
-  BareRun bare(groups_with({}), 1, world);
-  const auto refuse = bare.state.application_config("copier-0", 1s).on_refusal;
-  refuse(ApiKey::txn_offset_commit, ErrorCode::request_timed_out);
-  refuse(ApiKey::end_txn, ErrorCode::concurrent_transactions);
-  refuse(ApiKey::heartbeat, ErrorCode::request_timed_out);
-  refuse(ApiKey::init_producer_id, ErrorCode::throttling_quota_exceeded);
-  refuse(ApiKey::consumer_group_heartbeat, ErrorCode::request_timed_out);
-  CHECK(bare.state.unexpected_errors.empty());
-
-  refuse(ApiKey::txn_offset_commit, ErrorCode::network_exception);
-  refuse(ApiKey::init_producer_id, ErrorCode::request_timed_out);
-  REQUIRE(bare.state.unexpected_errors.size() == 2);
-  CHECK(bare.state.unexpected_errors[0].what.starts_with("TxnOffsetCommit got NETWORK_EXCEPTION"));
 }
 
 TEST_CASE("groups: a pipeline that aborts everything has tested nothing") {

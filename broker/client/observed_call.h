@@ -1,0 +1,32 @@
+// What a client tells ClusterConfig::observer about its requests. The meaning of an error code
+// depends on the request and on what the client has sent before, and a client hides both when it
+// retries.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "broker/protocol/api.h"
+#include "broker/protocol/error_code.h"
+
+namespace faultline::client {
+
+/// A request to a coordinator is reported when it is sent, and again when its response arrives. Any
+/// other request is reported only for each error code in its response.
+struct ObservedCall {
+  protocol::ApiKey api{};
+  std::optional<protocol::ErrorCode> code{};  // It is unset while the request is being sent.
+
+  bool joins = false;   // The client asks for a new membership of a group.
+  bool leaves = false;  // A heartbeat ends the membership.
+  bool aborts = false;  // Applies to EndTxn.
+  /// The code is that of a whole ShareFetch or ShareAcknowledge, and not of one partition.
+  bool is_of_session = false;
+  /// Applies to Produce and EndTxn. It is 0 for a producer without transactions.
+  std::int16_t transaction_version = 0;
+  /// These two apply to the requests of a transaction that go to a coordinator.
+  std::int64_t producer_id = -1;
+  std::int16_t producer_epoch = -1;
+};
+
+}  // namespace faultline::client
