@@ -234,6 +234,7 @@ inline constexpr std::string_view server_assertion = "server-assertion";
 inline constexpr std::string_view unexpected_error = "unexpected-error";
 inline constexpr std::string_view no_progress = "no-progress";
 inline constexpr std::string_view server_error = "server-error";
+inline constexpr std::string_view server_exception = "server-exception";
 inline constexpr std::string_view server_exited = "server-exited";
 inline constexpr std::string_view write_stall = "write-stall";
 inline constexpr std::string_view slow_produce = "slow-produce";

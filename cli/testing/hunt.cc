@@ -272,7 +272,7 @@ std::string first_line(const std::string& text) {
 std::string verdict_of(const harness::HuntOutcome& run) {
   if (!run.rule.empty()) return run.rule + ": " + first_line(run.sentence);
   if (run.vacuous) return "tested nothing";
-  if (run.has_excused_exit) return "valid, but a server ended by itself after damage to its files";
+  if (run.has_excused_exit) return "valid, but a server ended by itself after a fault of its disk";
   if (run.has_failed_check) return "valid, but the episodes ended early";
   return run.statistics.faults.empty() ? "valid, but no fault was injected" : "valid";
 }

@@ -87,6 +87,7 @@ std::string symptom_of(const checkers::Finding& finding, const Scenario& scenari
       (is_crash && !finding.variant.empty() && topology_of(scenario).has_server_programs) ||
       finding.anomaly == checkers::anomaly::unexpected_error ||
       finding.anomaly == checkers::anomaly::server_error ||
+      finding.anomaly == checkers::anomaly::server_exception ||
       finding.anomaly == checkers::anomaly::bound_exceeded ||
       finding.anomaly == checkers::anomaly::wrong_response ||
       finding.anomaly == checkers::anomaly::never_happened;

@@ -102,7 +102,7 @@ std::vector<std::string> Tally::never_reached() const {
 }
 
 std::string Tally::excused_text() const {
-  return fmt::format("in {} a server ended by itself, after damage to its files",
+  return fmt::format("in {} a server ended by itself, after a fault of its disk",
                      counted(static_cast<std::int64_t>(excused), "run"));
 }
 

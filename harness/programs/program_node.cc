@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/programs/log_line.h"
 #include "harness/programs/template.h"
 #include "reports/text.h"
 #include "runtime/sync.h"
@@ -33,19 +34,6 @@ bool is_fatal(std::string_view line) {
   static const RE2 level(
       R"re(^panic: |^fatal error: |^Exception in thread |\b(FATAL|FTL|PANIC|CRITICAL)\b|"level":"(fatal|panic)")re");
   return RE2::PartialMatch(re2::StringPiece(line.data(), line.size()), level);
-}
-
-// Java, Node.js and .NET print the frames of a stack in this way.
-bool is_frame(const std::string& line) {
-  static const RE2 frame(R"(^\s+(at \S|\.\.\. \d+ ))");
-  return RE2::PartialMatch(line, frame);
-}
-
-// Leaves out the words that differ between two crashes of one kind: times, ids, offsets and paths.
-std::string constant_words(std::string line) {
-  static const RE2 varying(R"(\S*[\d/]\S*\s*)");
-  RE2::GlobalReplace(&line, varying, "");
-  return line;
 }
 
 // A failed sync is among them, because Linux then drops the pages that it could not write.
@@ -149,7 +137,7 @@ void ProgramNode::make_machine() {
 bool ProgramNode::has_refused_root() const {
   static const RE2 refusal(R"((?i)\brun\b.* as (the )?"?root\b|"root" execution)");
   const auto says_so = [](const std::string& line) { return RE2::PartialMatch(line, refusal); };
-  const bool has_failed_to_start = is_server_ && !was_ever_ready_ && !start_->terminated;
+  const bool has_failed_to_start = is_server_ && ready_start_ == nullptr && !start_->terminated;
   return has_failed_to_start && options_.user.empty() &&
          std::ranges::any_of(start_->last_lines, says_so);
 }
@@ -169,7 +157,7 @@ void ProgramNode::keep_running(Env& env) {
       continue;
     }
 
-    on_exit(*exit);
+    on_exit(env, *exit);
     if (has_finished()) return;
     // The restart delay ends early when the faults are healed.
     if (start_->terminated) return run_.world.restart(id_, restart_after_stop_.delay(run_));
@@ -187,6 +175,7 @@ Result<sim::process::Exit> ProgramNode::run_once(Env& env) {
                 .emplace_back(ProgramStart{name_, run_.world.now()});
   state_ = State::starting;
   fatal_line_.clear();
+  watch_.begin_start();
 
   // A kill may also end this fiber by unwinding it.
   struct EndOfStart {
@@ -241,14 +230,17 @@ void ProgramNode::await_readiness(Env& env) {
   if (state_ != State::starting) return;
 
   state_ = State::ready;
-  was_ever_ready_ = true;
-  ready_start_began_ = start_->began;
+  ready_start_ = start_;
   failed_start_ = nullptr;
   run_.events.add("program.ready", "is ready", {},
                   start_count_ == 1 ? Weight::detail : Weight::notable);
 }
 
-void ProgramNode::on_exit(const sim::process::Exit& exit) {
+FailureWatch::Moment ProgramNode::moment(const Env& env) const {
+  return {env.clock.now(), ready_start_ == start_, start_->terminated.has_value()};
+}
+
+void ProgramNode::on_exit(const Env& env, const sim::process::Exit& exit) {
   start_->exit = exit;
   const bool has_succeeded = !is_server_ && exit.succeeded() && !start_->terminated;
   if (has_succeeded && !(hooks_.has_work_left && hooks_.has_work_left())) state_ = State::finished;
@@ -266,16 +258,12 @@ void ProgramNode::on_exit(const sim::process::Exit& exit) {
   kind_of_crash_ = constant_words(named_cause());
   if (exit.succeeded()) last_end_ += " (a server has to stay in the foreground)";
 
+  if (!hooks_.is_under_test || !is_server_) return;
+  is_last_exit_excused_ = watch_.excuses_exit(exit, moment(env), words_of_exit());
   // Report only the first unexplained exit. A server that never became ready is reported by
   // ServerPrograms instead.
-  if (!hooks_.is_under_test || !was_ever_ready_ || has_reported_exit_) return;
-  // Damaged files may be read at any time. But an error of the disk stops being an excuse once a
-  // later start has become ready.
-  if (!is_damaged() && has_had_fault(run_.world, id_, ready_start_began_, is_of_disk)) return;
+  if (is_last_exit_excused_ || ready_start_ == nullptr || has_reported_exit_) return;
   has_reported_exit_ = true;
-  if (is_damaged())
-    return run_.result.exemptions.push_back(
-        {std::string(exits_of) + name_, "it has ended by itself, after damage to its files"});
   run_.report(
       {.anomaly = std::string(checkers::anomaly::server_exited),
        .sentence = (run_.faults_begun() == 0 ? "without any fault, " : "") + failure_reason(),
@@ -290,16 +278,36 @@ void ProgramNode::on_line(Env& env, sim::process::Output output, std::string_vie
 
   // The warnings of an application's server are mostly housekeeping, and no cause of its failure.
   const bool is_notable = hooks_.is_under_test && hooks_.subjects.empty() &&
-                          run_.events.has_listener() && is_warning(line);
+                          run_.events.has_listener() && is_new_warning(line);
   log_.add(run_, line, *start_, hooks_.subjects, is_notable ? Weight::routine : Weight::detail);
   if (!is_server_) return;
+  if (hooks_.is_under_test) watch_.take_line(line, moment(env));
   if (is_fatal(line)) fatal_line_ = start_->last_lines.back();
 
   // A deep stack would push its own exception out of the last lines.
   std::deque<std::string>& last = start_->last_lines;
   if (std::ssize(last) > frames_kept &&
-      std::all_of(last.end() - frames_kept - 1, last.end(), is_frame))
+      std::all_of(last.end() - frames_kept - 1, last.end(), is_stack_frame))
     last.pop_back();
+}
+
+// A warning that the program also prints without any fault says nothing about a failure.
+bool ProgramNode::is_new_warning(const std::string& line) {
+  constexpr std::size_t usual_warnings_max = 1000;
+  if (!is_warning(line)) return false;
+  std::string words = constant_words(with_message_first(line));
+  if (run_.has_begun() && run_.faults_begun() > 0) return !usual_warnings_.contains(words);
+  if (usual_warnings_.size() < usual_warnings_max) usual_warnings_.insert(std::move(words));
+  return false;
+}
+
+std::string ProgramNode::words_of_exit() const {
+  constexpr std::ptrdiff_t lines_max = 3;
+  const std::string cause = named_cause();
+  if (!cause.empty()) return cause;
+  const std::deque<std::string>& lines = start_->last_lines;
+  return fmt::format(
+      "{}", fmt::join(lines.end() - std::min(lines_max, std::ssize(lines)), lines.end(), "\n"));
 }
 
 std::string ProgramNode::last_words() const {
@@ -310,8 +318,8 @@ std::string ProgramNode::last_words() const {
 // The line above a stack of frames is its exception, and the last one is the root cause.
 std::string ProgramNode::named_cause() const {
   const std::deque<std::string>& lines = start_->last_lines;
-  const auto stack = std::find_if(lines.rbegin(), lines.rend(), is_frame);
-  const auto exception = std::find_if_not(stack, lines.rend(), is_frame);
+  const auto stack = std::find_if(lines.rbegin(), lines.rend(), is_stack_frame);
+  const auto exception = std::find_if_not(stack, lines.rend(), is_stack_frame);
   if (exception == lines.rend()) return fatal_line_;
   return fatal_line_.empty() || fatal_line_ == *exception ? *exception
                                                           : fatal_line_ + ": " + *exception;
@@ -319,6 +327,11 @@ std::string ProgramNode::named_cause() const {
 
 bool ProgramNode::is_damaged() const {
   return is_damaged_ || has_had_fault(run_.world, id_, Time{}, damages_files);
+}
+
+bool ProgramNode::is_down_for_damage() const {
+  if (is_ready() || !is_damaged()) return false;
+  return has_failed_since_ready() ? is_last_exit_excused_ : !notes().met_disk_faults.empty();
 }
 
 bool ProgramNode::has_met_disk_fault() const {

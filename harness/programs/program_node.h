@@ -9,8 +9,10 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
+#include "harness/programs/failure_watch.h"
 #include "harness/programs/program_spec.h"
 #include "harness/programs/service_manager.h"
 #include "harness/run/restart_plan.h"
@@ -73,6 +75,9 @@ class ProgramNode {
   }
 
   std::uint64_t starts() const { return start_count_; }
+  /// Returns the running or the last start, which lives as long as the node. Requires: starts() >
+  /// 0.
+  const ProgramStart& last_start() const { return *start_; }
   /// Returns how often the program has exited by itself. The exit of a finished client does not
   /// count.
   std::uint64_t failures() const { return failures_; }
@@ -86,9 +91,11 @@ class ProgramNode {
   /// Returns whether a fault has ended the process and the restart is not due yet.
   bool is_kept_down() const { return !has_finished() && !run_.world.is_running(id_); }
 
-  /// Returns whether the node's files were damaged, or changed behind the server's back. A server
-  /// may then rightly refuse to start.
+  /// Returns whether the node's files were damaged, or changed behind the server's back.
   bool is_damaged() const;
+  /// Returns whether a server that is not ready has met that damage in its attempt to start. It may
+  /// then rightly refuse to.
+  bool is_down_for_damage() const;
   /// Returns whether the running process may have seen damage, or an error of its disk.
   bool has_met_disk_fault() const;
   /// Notes a change of the files that the simulated disk does not know as a fault.
@@ -105,6 +112,9 @@ class ProgramNode {
   /// fatal line, without numbers and paths. It is empty unless the server has crashed since it was
   /// last ready.
   std::string kind_of_crash() const { return has_failed_since_ready() ? kind_of_crash_ : ""; }
+
+  /// Reports the mistakes in the log of a server under test.
+  void conclude() { watch_.conclude(); }
 
   bool is_unused_spare() const { return hooks_.is_spare && has_finished() && starts() == 0; }
   /// Requires: is_unused_spare().
@@ -132,8 +142,11 @@ class ProgramNode {
   Result<sim::process::Exit> run_process(Env& env);
   std::string last_words() const;
   std::string named_cause() const;
+  std::string words_of_exit() const;
   void await_readiness(Env& env);
-  void on_exit(const sim::process::Exit& exit);
+  FailureWatch::Moment moment(const Env& env) const;
+  void on_exit(const Env& env, const sim::process::Exit& exit);
+  bool is_new_warning(const std::string& line);
   void on_line(Env& env, sim::process::Output output, std::string_view printed);
 
   // These members never change.
@@ -155,15 +168,17 @@ class ProgramNode {
   std::uint64_t start_count_ = 0;
   std::uint64_t failures_ = 0;
   ProgramLog log_;
+  FailureWatch watch_{run_, name_, [this] { return notes().met_disk_faults; }};
+  std::set<std::string> usual_warnings_;  // The constant words of those before the first fault.
   std::string kind_of_crash_;
   std::string last_end_;    // For example "exited with status 1".
   std::string fatal_line_;  // The last fatal line that the current process printed.
   std::deque<std::pair<std::string, std::string>> scripts_;  // See run_before_start().
   RestartPlan restart_after_stop_;
-  Time ready_start_began_{};  // Of the last start that became ready.
+  const ProgramStart* ready_start_ = nullptr;  // The last start that became ready.
+  bool is_last_exit_excused_ = false;
   bool is_damaged_ = false;
   bool awaits_line_ = false;
-  bool was_ever_ready_ = false;
   bool has_reported_exit_ = false;
   bool is_last_start_ = false;
 };

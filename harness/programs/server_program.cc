@@ -84,6 +84,7 @@ void ServerProgram::conclude() {
     run_.result.omissions.push_back(
         {"an action did not end", "an action of " + name() + " had not ended when the run did"});
 
+  node.conclude();
   take_assertions();
   for (const auto& [message, assertion] : assertions_) {
     if (!assertion.has_failed) continue;

@@ -23,7 +23,8 @@ class ServerProgram {
   /// Starts the server anew, after its action `replace` if it has one, or else on an empty disk.
   void replace();
   bool has_own_replacement() const { return node.program().actions.contains("replace"); }
-  /// Reports its failed assertions, and adds its files to the result if a report wants them.
+  /// Reports its failed assertions and logged mistakes, and adds its files to the result if a
+  /// report wants them.
   void conclude();
 
  private:

@@ -108,7 +108,7 @@ bool ServerPrograms::may_replace(const ServerProgram& server) const {
   for (const ServerProgram& one : servers_) {
     if (&one.node.program() == &server.node.program()) margin += one.node.is_damaged() ? -1 : 1;
   }
-  return server.node.is_damaged() && margin > 0;
+  return server.node.is_down_for_damage() && margin > 0;
 }
 
 // A sound server may need those that stay down: etcd needs a quorum, and a broker needs its store.
@@ -117,7 +117,7 @@ bool ServerPrograms::has_lost_majority_to_damage() const {
     std::int64_t margin = 0;
     for (const ServerProgram& one : servers_) {
       if (&one.node.program() == &server.node.program())
-        margin += one.node.is_damaged() && !is_ready(one) ? -1 : 1;
+        margin += one.node.is_down_for_damage() ? -1 : 1;
     }
     return margin <= 0;
   });
@@ -162,7 +162,7 @@ void ServerPrograms::give_up(const std::vector<const ServerProgram*>& replaced, 
 
   const auto excuse_of = [&](const ServerProgram& server) -> std::string {
     if (server.node.error()) return "";
-    if (!server.node.is_damaged())
+    if (!server.node.is_down_for_damage() && std::ranges::count(replaced, &server) == 0)
       return has_lost_majority_to_damage()
                  ? "it may be waiting for servers whose files were damaged"
                  : "";

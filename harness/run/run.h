@@ -162,6 +162,8 @@ class Run {
   /// A deployment calls this only if it needs the verdict. Requires: the history is complete.
   void check_history();
 
+  /// The times in which a test has sent a request that is known to make servers log an exception.
+  std::vector<Range<Time>> provoked_mistakes;
   ThreadFaults thread_faults;  // The nodes that are programs add themselves.
   /// If set, add_node() leaves each server to this function, which runs it outside the world.
   std::function<sim::NodeId(const std::string& name, sim::Program program)> place_server;

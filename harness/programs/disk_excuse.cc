@@ -1,0 +1,52 @@
+#include "harness/programs/disk_excuse.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+
+namespace faultline::harness {
+namespace {
+
+using sim::process::MetDiskFault;
+
+bool names_disk_error(std::string_view words) {
+  static const RE2 error(R"((?i)no space|disk (is )?full|input/output|\bi/?o ?(error|exception))"
+                         R"(|read-only|\b(enospc|eio|erofs)\b|storage ?(error|exception))",
+                         RE2::Latin1);
+  return RE2::PartialMatch(re2::StringPiece(words.data(), words.size()), error);
+}
+
+bool disk_fault_explains(const MetDiskFault& fault, const ProcessFailure& failure) {
+  const bool is_reaction = fault.is_mapped || failure.at - fault.last <= reaction_time;
+  switch (fault.kind) {
+    // A start may take its time to clean up. But an error is reported, and leaves no bad data in
+    // memory.
+    case MetDiskFault::Kind::error:
+      return is_reaction || names_disk_error(failure.words) ||
+             (!failure.was_ready && !failure.is_mistake);
+    case MetDiskFault::Kind::damage:
+      return is_reaction || !failure.was_ready || names_damage(failure.words);
+    // Nothing shows when a process looks for a file.
+    case MetDiskFault::Kind::missing: return !failure.was_ready || names_damage(failure.words);
+  }
+  return false;
+}
+
+}  // namespace
+
+bool names_damage(std::string_view words) {
+  static const RE2 damage(R"((?i)corrupt|checksum|\bcrc|damage|truncated|unexpected eof|bad magic)"
+                          R"(|no such file|nosuchfile|filenotfound|\benoent\b)",
+                          RE2::Latin1);
+  return RE2::PartialMatch(re2::StringPiece(words.data(), words.size()), damage) ||
+         names_disk_error(words);
+}
+
+const MetDiskFault* explaining_fault(std::span<const MetDiskFault> met,
+                                     const ProcessFailure& failure) {
+  const auto found = std::ranges::find_if(
+      met, [&](const MetDiskFault& fault) { return disk_fault_explains(fault, failure); });
+  return found == met.end() ? nullptr : &*found;
+}
+
+}  // namespace faultline::harness

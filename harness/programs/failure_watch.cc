@@ -1,0 +1,113 @@
+#include "harness/programs/failure_watch.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/programs/disk_excuse.h"
+
+namespace faultline::harness {
+
+void FailureWatch::begin_start() {
+  end_report();
+  last_mistake_.reset();
+  ++start_;
+}
+
+void FailureWatch::take_line(std::string_view line, const Moment& moment) {
+  const std::uint64_t earlier_reports = reader_.reports();
+  std::vector<LoggedMistake> mistakes = reader_.take(line);
+  // The excuse of a mistake is what the process had met when it began the report.
+  const Sighted earlier = mistakes.empty() ? Sighted{} : report_began_;
+  if (reader_.reports() > earlier_reports)
+    report_began_ = {moment, run_.world.now(), met_faults_(), start_};
+  for (LoggedMistake& mistake : mistakes) {
+    const Sighted& sighted = mistake.report > earlier_reports ? report_began_ : earlier;
+    take_mistake(std::move(mistake), sighted);
+  }
+}
+
+void FailureWatch::end_report() {
+  if (std::optional<LoggedMistake> mistake = reader_.finish())
+    take_mistake(*std::move(mistake), report_began_);
+}
+
+void FailureWatch::take_mistake(LoggedMistake mistake, Sighted sighted) {
+  constexpr std::size_t signatures_max = 32;
+  // Threads are meant to end after SIGTERM.
+  if (sighted.moment.is_stopping && !mistake.is_thrown) return;
+  sighted.mistake = std::move(mistake);
+  last_mistake_ = sighted;
+
+  const ProcessFailure failure{sighted.moment.at, sighted.moment.was_ready, /*is_mistake=*/true,
+                               sighted.mistake.context};
+  if (run_.skips(explaining_fault(sighted.met, failure) != nullptr,
+                 "exceptions in a server's log that a fault of its disk explains"))
+    return;
+  const bool is_provoked = std::ranges::any_of(run_.provoked_mistakes, [&](const auto& span) {
+    return span.low <= sighted.at && sighted.at <= span.high;
+  });
+  if (is_provoked || unexplained_.size() >= signatures_max) return;
+  const auto signature_of = [](const Sighted& one) { return one.mistake.signature(); };
+  if (!std::ranges::contains(unexplained_, signature_of(sighted), signature_of))
+    unexplained_.push_back(std::move(sighted));
+}
+
+bool FailureWatch::excuses_exit(const sim::process::Exit& exit, const Moment& moment,
+                                std::string words) {
+  end_report();
+  // The process has never worked, or it has reacted to its last mistake.
+  const bool is_of_mistake =
+      last_mistake_ && (!moment.was_ready || moment.at - last_mistake_->moment.at <= reaction_time);
+  if (is_of_mistake) {
+    words = last_mistake_->mistake.context;
+    std::erase_if(unexplained_, [this](const Sighted& one) {
+      return one.start == start_ && one.mistake.signature() == last_mistake_->mistake.signature();
+    });
+  }
+
+  const MetFaults met = met_faults_();
+  const sim::process::MetDiskFault* const fault = explaining_fault(
+      met, {moment.at, moment.was_ready, is_of_mistake || exit.signal != 0, words});
+  if (fault != nullptr && fault->kind == sim::process::MetDiskFault::Kind::error) {
+    show_excused_exit("an error of its disk");
+    return true;
+  }
+
+  // A start may cut the damage off, and stop for what it has lost. So does each start after it.
+  const bool is_repeated = start_of_damage_ + 1 == start_ && !words_of_damage_.empty() &&
+                           words_of_damage_ == constant_words(words);
+  if (fault == nullptr && !is_repeated) return false;
+  words_of_damage_ = !moment.was_ready || names_damage(words) ? constant_words(words) : "";
+  start_of_damage_ = start_;
+  show_excused_exit("damage to its files");
+  return true;
+}
+
+void FailureWatch::show_excused_exit(std::string_view cause) {
+  Exemption exemption{std::string(exits_of) + node_,
+                      fmt::format("it has ended by itself, after {}", cause)};
+  const bool is_shown = std::ranges::any_of(run_.result.exemptions, [&](const Exemption& one) {
+    return one.subject == exemption.subject && one.reason == exemption.reason;
+  });
+  if (!is_shown) run_.result.exemptions.push_back(std::move(exemption));
+}
+
+void FailureWatch::conclude() {
+  constexpr Duration background = 5s;
+  end_report();
+  for (const Sighted& sighted : std::exchange(unexplained_, {})) {
+    const LoggedMistake& mistake = sighted.mistake;
+    const Time at = run_.since_begin(sighted.at);
+    run_.report(
+        {.anomaly = std::string(checkers::anomaly::server_exception),
+         .sentence = fmt::format("{} has logged {}: \"{}\"{}{}", node_,
+                                 mistake.is_thrown ? "a programming error" : "a dead thread",
+                                 mistake.text, mistake.place.empty() ? "" : " in ", mistake.place),
+         .seen = checkers::Sighting{after(at, -background), at},
+         .variant = mistake.signature()});
+  }
+}
+
+}  // namespace faultline::harness

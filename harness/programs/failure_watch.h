@@ -1,0 +1,68 @@
+// FailureWatch checks the failures of one server under test: its exits, and the mistakes in its log
+// (logged_mistakes.h). A fault of the disk excuses either only if it explains it (disk_excuse.h).
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/programs/logged_mistakes.h"
+#include "harness/run/run.h"
+#include "sim/process/machine.h"
+
+namespace faultline::harness {
+
+class FailureWatch {
+ public:
+  using MetFaults = std::vector<sim::process::MetDiskFault>;
+
+  /// The state of the running or the last process.
+  struct Moment {
+    Time at{};  // On the node's monotonic clock.
+    bool was_ready = false;
+    bool is_stopping = false;  // It has received SIGTERM.
+  };
+
+  /// `met_faults` returns what the running or the last process has met.
+  FailureWatch(Run& run, std::string node, std::function<MetFaults()> met_faults)
+      : run_(run), node_(std::move(node)), met_faults_(std::move(met_faults)) {}
+
+  void begin_start();
+  void take_line(std::string_view line, const Moment& moment);
+  /// Checks an exit of the process by itself, and returns whether it is excused. `words` are its
+  /// last ones. A mistake that has ended the process is part of the exit, and no finding besides.
+  bool excuses_exit(const sim::process::Exit& exit, const Moment& moment, std::string words);
+  /// Reports each mistake that no fault explains, once.
+  void conclude();
+
+ private:
+  struct Sighted {
+    Moment moment;
+    Time at{};  // On the world's clock.
+    MetFaults met;
+    std::uint64_t start = 0;
+    LoggedMistake mistake{};
+  };
+
+  void end_report();
+  void take_mistake(LoggedMistake mistake, Sighted sighted);
+  void show_excused_exit(std::string_view cause);
+
+  Run& run_;
+  const std::string node_;
+  const std::function<MetFaults()> met_faults_;
+
+  std::uint64_t start_ = 0;
+  MistakeReader reader_;
+  Sighted report_began_;
+  std::optional<Sighted> last_mistake_;  // Of this start, whether it is excused or not.
+  std::vector<Sighted> unexplained_;     // The first of each signature.
+  /// The constant words of an exit for damage, and the start that it has ended.
+  std::string words_of_damage_;
+  std::uint64_t start_of_damage_ = 0;
+};
+
+}  // namespace faultline::harness

@@ -1,0 +1,1 @@
+faultline_test(server_failures DEPS programs)

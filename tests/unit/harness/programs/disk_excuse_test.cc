@@ -1,0 +1,58 @@
+#include "harness/programs/disk_excuse.h"
+
+#include <vector>
+
+#include "base/random.h"
+#include "catch2.h"
+
+namespace faultline::harness {
+namespace {
+
+using MetKind = sim::process::MetDiskFault::Kind;
+
+bool is_explained_by(MetKind kind, const ProcessFailure& failure, bool is_mapped = false) {
+  const sim::process::MetDiskFault met{
+      .kind = kind, .path = "log", .last = Time(10s), .is_mapped = is_mapped};
+  return explaining_fault({&met, 1}, failure) != nullptr;
+}
+
+}  // namespace
+
+TEST_CASE("disk excuse: a process that has gone on working is excused only if it names the fault") {
+  const MetKind kind = GENERATE(MetKind::error, MetKind::damage);
+  CHECK(is_explained_by(kind, {Time(10s + 1ms), true, true, "AssertionError"}));
+  CHECK_FALSE(is_explained_by(kind, {Time(12s), true, true, "AssertionError"}));
+  CHECK_FALSE(is_explained_by(kind, {Time(12s), true, false, "FATAL two leaders"}));
+  CHECK(is_explained_by(kind, {Time(12s), true, false, "FATAL Input/output error"}));
+  CHECK(is_explained_by(kind, {Time(12s), true, false, "bad CRC"}) == (kind == MetKind::damage));
+}
+
+TEST_CASE("disk excuse: a start may fail for damage in any way, but not for an error") {
+  CHECK(is_explained_by(MetKind::damage, {Time(12s), false, true, "IndexError"}));
+  CHECK(is_explained_by(MetKind::error, {Time(12s), false, false, "cannot start"}));
+  CHECK_FALSE(is_explained_by(MetKind::error, {Time(12s), false, true, "IllegalStateException"}));
+}
+
+TEST_CASE("disk excuse: mapped damage can be met at any time, and a missing file at the start") {
+  CHECK(is_explained_by(MetKind::damage, {Time(99s), true, true, "panic"}, /*is_mapped=*/true));
+  CHECK(is_explained_by(MetKind::missing, {Time(12s), false, false, ""}));
+  CHECK_FALSE(is_explained_by(MetKind::missing, {Time(10s), true, false, ""}));
+}
+
+TEST_CASE("disk excuse: it needs a fault that was met, and never returns as time passes") {
+  RandomStream random(1);
+  for (int round = 0; round < 500; ++round) {
+    ProcessFailure failure{Time(10s + random.between(Duration{}, Duration(1s)))};
+    failure.was_ready = random.chance({1, 2});
+    failure.is_mistake = random.chance({1, 2});
+    failure.words = random.chance({1, 2}) ? "corrupt: No space left on device" : "a bug";
+    CHECK(explaining_fault({}, failure) == nullptr);
+
+    const auto kind = static_cast<MetKind>(random.below(3));
+    const bool was_explained = is_explained_by(kind, failure);
+    failure.at += random.between(Duration{}, Duration(1s));
+    CHECK((was_explained || !is_explained_by(kind, failure)));
+  }
+}
+
+}  // namespace faultline::harness
