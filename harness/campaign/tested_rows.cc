@@ -141,7 +141,8 @@ std::vector<reports::Row> tested_rows(const std::map<std::uint64_t, SeedReport>&
   for (const auto& [seed, report] : seeds) {
     for (const Exemption& exemption : report.exemptions) {
       if (is_linearizability_gap(exemption)) continue;
-      const bool is_shown = has_room && exemption.subject.starts_with(exits_of);
+      const bool is_shown = has_room && (exemption.subject.starts_with(exits_of) ||
+                                         exemption.subject.starts_with(progress_of_client));
       const std::string text = exemption.subject + ": " + exemption.reason;
       if (seeds.size() == 1) rows.push_back({"not demanded", text, is_shown});
       if (seeds.size() > 1) ++reasons[{is_shown ? text : exemption.reason, is_shown}];

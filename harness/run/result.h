@@ -64,6 +64,8 @@ inline constexpr std::string_view linearizability_noun = "operations checked for
 inline constexpr std::string_view linearizability_of = "linearizability of ";
 /// The beginning of the `Exemption::subject` of a server that has ended by itself, and was excused.
 inline constexpr std::string_view exits_of = "the exits of ";
+/// The beginning of the `Exemption::subject` of a client that the harness had to restart.
+inline constexpr std::string_view progress_of_client = "progress of the client ";
 
 struct RunResult {
   /// `vacuous` means that no violation was found, but the run did too little to prove anything.

@@ -1,5 +1,7 @@
 #include "harness/programs/history/deployment.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "harness/faults/words.h"
@@ -63,6 +65,7 @@ class ProgramsDeployment final : public Deployment {
   }
 
   void check() override {
+    history_.end_unfinished();
     if (is_set_up_) check_clients();
     servers_.check();
   }
@@ -92,11 +95,24 @@ class ProgramsDeployment final : public Deployment {
     await();
     if (!has_succeeded() && history_.writes_since(since).size() <= clients_.size() &&
         !have_ended(clients_)) {
-      for (ProgramNode& client : clients_) client.stop(Duration{});
+      for (ProgramNode& client : clients_) restart(client);
       await();
     }
     if (!has_succeeded()) report_missing_write(since);
     return has_succeeded();
+  }
+
+  void restart(ProgramNode& client) {
+    if (client.has_finished()) return;
+    const std::string why = fmt::format(
+        "had to be restarted, because {} {} after the healing",
+        history_.is_waiting(client) ? "its operation had no response" : "no write had succeeded",
+        format_duration(run_.scenario.liveness_bound));
+    run_.events.add({"operator.restarts", client.name(), why});
+    Exemption exemption{std::string(progress_of_client) + client.name(), "it " + why};
+    if (!std::ranges::contains(run_.result.exemptions, exemption.subject, &Exemption::subject))
+      run_.result.exemptions.push_back(std::move(exemption));
+    client.stop(Duration{});
   }
 
   void report_missing_write(Time since) {

@@ -50,7 +50,7 @@ bool PrintedHistory::take(const ProgramNode& node, sim::process::Output output,
   if (!event["f"].is_string()) return refuse("expected the name of the operation in \"f\"");
   if (history_bytes_ > history_bytes_max) return refuse("the history is larger than 256 MiB");
 
-  const Process fresh{std::ssize(processes_)};
+  const Process fresh{std::ssize(processes_), &node.last_start()};
   Process& process =
       processes_.try_emplace({node.name(), node.starts(), event["process"].dump()}, fresh)
           .first->second;
@@ -104,6 +104,20 @@ std::vector<const reports::Operation*> PrintedHistory::writes_since(Time time) c
   }
   std::ranges::reverse(writes);
   return writes;
+}
+
+bool PrintedHistory::is_waiting(const ProgramNode& node) const {
+  return std::ranges::any_of(processes_ | std::views::values, [&](const Process& process) {
+    return process.operation && process.start->node == node.name() && !process.start->ended;
+  });
+}
+
+void PrintedHistory::end_unfinished() {
+  for (const Process& process : processes_ | std::views::values) {
+    if (!process.operation) continue;
+    run_.result.operations[*process.operation].end =
+        run_.since_begin(process.start->ended.value_or(run_.world.now()));
+  }
 }
 
 void PrintedHistory::run_checkers(const NodeNames& names) {

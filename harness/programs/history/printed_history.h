@@ -28,6 +28,10 @@ class PrintedHistory {
   bool has_success_of(const ProgramNode& node) const { return successful_.contains(node.name()); }
   /// Returns the writes that began at or after `time`, on the world's clock.
   std::vector<const reports::Operation*> writes_since(Time time) const;
+  /// Returns whether the running process of `node` is waiting for an operation.
+  bool is_waiting(const ProgramNode& node) const;
+  /// Ends each operation without a completion when its process has ended, or else now.
+  void end_unfinished();
   /// Reports the findings of the named checkers, or any errors in the printed lines. Beside others,
   /// the checker of logs gets its own operations, and they get the rest.
   void run_checkers(const NodeNames& names);
@@ -35,6 +39,7 @@ class PrintedHistory {
  private:
   struct Process {
     std::int64_t number = 0;
+    const ProgramStart* start = nullptr;
     std::optional<std::size_t> operation{};  // The operation in progress.
   };
 
