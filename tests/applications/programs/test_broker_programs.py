@@ -284,8 +284,7 @@ def test_conformance_has_no_false_alarm_on_the_file_of_the_guide():
     for seed in (1, 2, 3):  # The seed decides whether a member stays silent, or does not revoke.
         conformance(0, broker, "--only=test_consumer_group", f"--seed={seed}")
     rows = conformance(0, broker, "--only=cluster", "--json").json["tests"]
-    differences = [row["detail"] for row in rows if row["result"] == "differs"]
-    assert "Kafka unregisters a broker that is alive" in differences
+    assert {row["result"] for row in rows} == {"passed", "skipped"}
 
 
 def test_conformance_starts_a_broker_anew_that_a_test_has_broken():
@@ -365,35 +364,3 @@ fault = [
 ]"""
     third_start_fails = "echo >> /tmp/starts; [ $(wc -l < /tmp/starts) -lt 3 ] || exit 1"
     assert "lost-write" in text_of(1, text + cluster(before=third_start_fails))
-
-
-# Gives the first InitProducerId the error REQUEST_TIMED_OUT.
-TIMING_OUT_PROXY = """
-import socket, threading
-keys = {22}
-def frames(end):
-    with end.makefile("rb") as stream:
-        while size := stream.read(4):
-            yield bytearray(size + stream.read(int.from_bytes(size, "big")))
-def serve(client):
-    with client, socket.create_connection((socket.gethostname(), 9094)) as broker:
-        responses = frames(broker)
-        for request in frames(client):
-            broker.sendall(request)
-            response = next(responses)
-            if request[5] in keys and response[13:15] == bytes(2):
-                keys.remove(request[5])
-                response[14] = 7
-            client.sendall(response)
-listener = socket.create_server(("", 9092))
-while True:
-    threading.Thread(target=serve, args=[listener.accept()[0]]).start()
-"""
-
-
-def test_an_error_that_would_end_a_java_client_is_a_failure_of_its_request():
-    listeners = "--set listeners=PLAINTEXT://{{name}}:9094,CONTROLLER://{{name}}:9093"
-    listeners += " --set advertised.listeners=PLAINTEXT://{{name}}:9092"
-    broker = cluster(before=f"python3 -S -c '{TIMING_OUT_PROXY}' &", options=listeners)
-    scenario = saved(CLIENTS.replace('"100ms"', '"100ms", transactional = true') + broker)
-    assert '"fatal-error/InitProducerId/REQUEST_TIMED_OUT"' in run(3, scenario, "--json").stdout

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
+#include <utility>
 
 #include "base/text.h"
 #include "broker/client/admin/admin_users.h"
@@ -94,7 +96,11 @@ class Player {
       return test_.end_as(TestResult::Outcome::skipped,
                           "needs " + (need == "secure" ? "logins and ACLs" : need));
     }
-    if (step.verb == "differs") return skip_difference(step);
+    if (step.verb == "differs") return expect_difference(step);
+    if (step.verb == "undo") {
+      if (!has_differed_) TRY(script_.next());
+      return {};
+    }
     if (step.verb == "wait") {
       TRY(sleep_until(after(env_.clock.now(), step.request.number_of("ms", 0) * 1ms)));
     } else if (step.verb == "volatile" || step.verb == "durable") {
@@ -113,20 +119,40 @@ class Player {
     return {};
   }
 
-  // Our own broker has to pass these steps, but no other one.
-  ClientResult<> skip_difference(const Step& step) {
+  // A program may respond to the next request as Kafka does, but our simulated broker may not.
+  ClientResult<> expect_difference(const Step& step) {
+    has_differed_ = false;
     if (!has_program_brokers(state_.scenario)) return {};
-    const bool is_first = test_.result.outcome != TestResult::Outcome::differs;
-    test_.result.outcome = TestResult::Outcome::differs;
-    test_.result.detail += (is_first ? "" : "; ") + step.request.text_of("why");
-    const bool skips_rest = step.request.text_of("steps") == "all";
-    if (skips_rest) return test_.end_as(test_.result.outcome, test_.result.detail);
-    for (std::int64_t left = step.request.number_of("steps", 1); left > 0;) {
-      const std::optional<Step> skipped = TRY(script_.next());
-      if (!skipped) break;
-      if (skipped->verb != "needs" && skipped->verb != "with") --left;
-    }
+    // Only `conformance` can give the later tests new brokers.
+    if (step.request.text_of("then") == "restart" && state_.next_test == nullptr)
+      return test_.end_as(TestResult::Outcome::skipped, "may break the cluster");
+    difference_ = step;
     return {};
+  }
+
+  // Returns whether the response is the one that `difference` states for Kafka.
+  bool is_of_kafka(const Step& difference, const ClientResult<Value>& response) {
+    if (response) return script_.accepts(difference, *response);
+    const client::ClientError& error = response.error();
+    const bool was_closed = !error.definite && (error.transport == Errc::closed ||
+                                                error.transport == Errc::connection_reset);
+    Value closed;
+    closed.add("errors", Value::list_of({"CLOSED"}));
+    return was_closed && script_.accepts(difference, closed);
+  }
+
+  ClientResult<> accept_difference(const Step& difference) {
+    state_.run.count(rule_sets::responses);
+    has_differed_ = true;
+    TestResult& result = test_.result;
+    const std::string why = difference.request.text_of("why");
+    result.outcome = TestResult::Outcome::differs;
+    if (!result.detail.contains(why)) result.detail += (result.detail.empty() ? "" : "; ") + why;
+
+    const std::string then = difference.request.text_of("then");
+    result.has_broken_cluster = then == "restart";
+    if (result.has_broken_cluster) state_.run.leave_fault_model();
+    return then.empty() ? ClientResult<>() : test_.end_as(result.outcome, result.detail);
   }
 
   // Returns whether the cluster meets one condition of a `requires` step.
@@ -223,6 +249,7 @@ class Player {
   /// response. If `instead` is set, it replaces the step's expected pattern.
   ClientResult<> exchange(const Step& written, const std::optional<Value>& instead = std::nullopt) {
     Step step = written;
+    const std::optional<Step> difference = std::exchange(difference_, std::nullopt);
     const auto api = std::ranges::find(protocol::apis, step.verb, &protocol::ApiInfo::name);
     if (api == protocol::apis.end())
       return Error(Errc::malformed, step.location + ": there is no request " + step.verb);
@@ -238,10 +265,14 @@ class Player {
     const Stability before = volatile_since_.value_or(TRY(await_stability()));
     std::string got;
     std::optional<client::ClientError> unsent;
+    bool is_as_kafka = false;
     for (const Time give_up = deadline(); env_.clock.now() < give_up;) {
       Time sent{};
       const ClientResult<Value> response = call(api->key, *version, step, at, sent);
       if (!response && response.error().transport == Errc::malformed) return response.error();
+      is_as_kafka = difference && is_of_kafka(*difference, response);
+      if (is_as_kafka && difference->request.text_of("logs") == "exception")
+        state_.run.provoked_mistakes.push_back({sent, env_.clock.now()});
 
       got = "in version " + std::to_string(*version) + " " +
             (response ? to_string(*response) : to_string(response.error()));
@@ -271,6 +302,9 @@ class Player {
     }
 
     if (was_disturbed(before)) return Error(Errc::cancelled);
+    // A step that waits has given the broker the time to respond as ours does.
+    if (is_as_kafka) return accept_difference(*difference);
+    if (difference) step.pattern = {Value::Kind::any_of, "", {step.pattern, difference->pattern}};
     // A program that could not be reached has given no response, right or wrong.
     if (unsent && unsent->is_transport() && test_.is_alone) return *unsent;
     return test_.fail(script_.refusal(step, test_.node, got));
@@ -403,6 +437,8 @@ class Player {
   std::uint64_t disturbances_ = 0;  // The disturbance count when the connections were opened.
   // This is set while the test relies on state that a coordinator has only in memory.
   std::optional<Stability> volatile_since_;
+  std::optional<Step> difference_;  // The `differs` of the next request.
+  bool has_differed_ = false;       // Whether the last such request got Kafka's response.
   Sender sender_ = Sender::super_user;
   std::shared_ptr<client::ClientSecurity> own_user_;
   TaskGroup tasks_;

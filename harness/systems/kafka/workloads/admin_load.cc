@@ -88,7 +88,7 @@ class AdminLoad {
 
     std::optional<std::size_t>* const shared = state_.next_test;
     std::size_t next = shared != nullptr ? shared->value() : 0;
-    while (next < steps.size() && !state_.stopping && (shared == nullptr || !lacks_verdict_))
+    while (next < steps.size() && !state_.stopping && (shared == nullptr || !needs_new_brokers_))
       steps[next++]();
     if (state_.stopping)
       state_.on_test({"the remaining tests", TestResult::Outcome::undecided, "the time was over"});
@@ -157,7 +157,7 @@ class AdminLoad {
         result.detail =
             outcome.error().transport.detail.substr(0, outcome.error().transport.detail.find(':'));
     }
-    lacks_verdict_ = result.outcome == undecided;
+    needs_new_brokers_ = result.outcome == undecided || result.has_broken_cluster;
     state_.on_test(result);
   }
 
@@ -302,7 +302,7 @@ class AdminLoad {
   client::Admin& admin_;
   AccessLoad access_;
   std::map<std::string, std::size_t> replica_counts_;  // Of the internal topics.
-  bool lacks_verdict_ = false;                         // Whether the last test of `once` had none.
+  bool needs_new_brokers_ = false;  // Whether the last test of `once` may have broken them.
 };
 
 }  // namespace

@@ -1,0 +1,193 @@
+"""Tests that a server's failure is excused only with evidence. Most tests have a faulty server, and
+a correct one with the same symptom."""
+
+import json
+import re
+
+import pytest
+
+from applications.programs import test_broker_programs as brokers
+from applications.programs.test_server_programs import (
+    IDLE,
+    KEEPS,
+    client,
+    operation,
+    python,
+    run,
+    server,
+)
+
+pytestmark = [pytest.mark.ci, pytest.mark.usefixtures("folder")]
+
+VALID, LIVENESS = 0, 3
+ONCE = "[ -e /tmp/failed ] && { " + IDLE + "; }\n"
+FAILS = ": > /tmp/failed; exit 1"
+
+
+# --- exits ---
+
+
+@pytest.mark.parametrize(
+    "steps, words, status",
+    [
+        ("sleep 2", "a bug", LIVENESS),
+        ("sleep 2", "a bad checksum", LIVENESS),
+        ("sleep 2; cat log > /dev/null", "a bug", VALID),
+        ("sleep 1; cat log > /dev/null; sleep 1", "a bug", LIVENESS),
+        ("sleep 1; cat log > /dev/null; sleep 1", "a bad checksum", VALID),
+    ],
+)
+def test_damage_excuses_only_the_exit_that_it_explains(steps, words, status):
+    script = f"{ONCE}echo intact > log; sync; echo ready; {steps}; echo FATAL {words}; {FAILS}"
+    rot = 'at = "200ms", kind = "bit_rot", path = "log"'
+    text = run(status, server(script), client(), faults=[rot])
+    assert ("the exits of store-0" if status == VALID else "server-exited") in text
+
+
+FULL = 'at = "500ms", kind = "disk_full", node = "store-0", for = "500ms"'
+FILLS = "echo ready; while head -c 9999 /dev/zero >> log 2> /dev/null; do sleep 0.1; done"
+
+
+@pytest.mark.parametrize("pause, status", [(0, VALID), (1, LIVENESS)])
+def test_an_error_of_the_disk_excuses_no_exit_after_the_server_has_gone_on(pause, status):
+    run(status, server(f"{ONCE}{FILLS}; sleep {pause}; {FAILS}"), client(), faults=[FULL])
+
+
+def test_an_error_of_the_disk_excuses_no_later_start():
+    second = f"[ -e log ] && {{ echo FATAL already a leader; {FAILS}; }}\n"
+    text = run(LIVENESS, server(f"{ONCE}{second}{FILLS}; exit 1"), client(), faults=[FULL])
+    assert "server-exited" in text and "already a leader" in text
+
+
+@pytest.mark.parametrize("words, status", [("the log is truncated", VALID), ("a bug", LIVENESS)])
+def test_a_start_that_has_removed_the_damage_excuses_only_the_same_exit(words, status):
+    script = f"""{ONCE}[ -e old ] && {{ echo FATAL {words}; {FAILS}; }}
+    [ -e log ] && {{ cat log; mv log old; echo FATAL the log is truncated; exit 1; }}
+    echo intact > log; sync; {IDLE}"""
+    fault = 'at = "100ms", kind = "truncate", node = "store-0", count = 3, restart_after = "100ms"'
+    run(status, server(script), client(), faults=[fault])
+
+
+# --- the log ---
+
+THREADED = """
+import threading, time
+def flush():
+    time.sleep(1)
+    BODY
+threading.Thread(target=flush).start()
+print("ready", flush=True)
+time.sleep(1000)
+"""
+
+
+@pytest.mark.parametrize(
+    "body, finding",
+    [
+        ("{}[7]", 'a programming error: "KeyError: 7" in flush'),
+        ("raise RuntimeError(7)", 'a dead thread: "RuntimeError: 7" in flush'),
+        ("raise BrokenPipeError(7)", None),
+        ('print("ERROR the peer is gone", flush=True)', None),
+    ],
+)
+def test_a_mistake_in_the_log_is_a_finding(body, finding):
+    store = server(python(THREADED.replace("BODY", body)))
+    text = run(LIVENESS if finding else VALID, store, client())
+    assert not finding or ("server-exception" in text and finding in text)
+
+
+@pytest.mark.parametrize("pause, status", [(0, VALID), (1, LIVENESS)])
+def test_an_error_of_the_disk_excuses_only_the_panic_that_follows_it(pause, status):
+    script = f"{ONCE}{FILLS}; : > /tmp/failed; sleep {pause}; echo panic: short write; sleep 1000"
+    run(status, server(script), client(), faults=[FULL])
+
+
+def test_the_exception_of_an_exit_is_tolerated_with_the_exit():
+    script = f"{ONCE}echo ready; sleep 1; echo panic: a bug; {FAILS}"
+    head = 'checker = "set"\nchecks.tolerate = ["server-exited"]'
+    run(VALID, server(script), client(), head=head)
+
+
+def test_the_chain_quotes_only_the_warnings_that_a_fault_has_brought():
+    script = f"""{ONCE}echo WARN no certificate for port $$
+    [ -e log ] && {{ echo WARN dropping a record; echo ready; sleep 1; {FAILS}; }}
+    : > log; {IDLE}"""
+    kill = 'at = "500ms", kind = "kill", node = "store-0", restart_after = "100ms"'
+    text = run(LIVENESS, server(script), client(), faults=[kill])
+    assert "printed: WARN dropping a record" in text and "printed: WARN no cert" not in text
+
+
+# --- clients ---
+
+
+@pytest.mark.parametrize("hangs", [True, False])
+def test_an_unfinished_operation_is_an_outage_and_its_client_is_named(hangs):
+    writes = operation("add", 1).replace("\n", "\nsleep 0.1\n")
+    hang = "sleep 0.8; " + operation("add", 2).splitlines()[0] + "; exec sleep 1000"
+    first = f"[ -e /tmp/ran ] || {{ : > /tmp/ran; {hang if hangs else ':'}; }}\n"
+    script = f"{KEEPS}{first}while :; do {writes} done"
+    text = run(VALID, server(IDLE), client(script), head='checker = "set"\nliveness.bound = "2s"')
+    assert bool(re.search(r"outage 2\.\d+ s without writes", text)) == hangs
+    assert ("client user-0: it had to be restarted" in text) == hangs
+
+
+# --- brokers ---
+
+# Changes the first response to the request KEY that has no error at AT, or the error OLD.
+PROXY = """
+import socket, threading
+left = [1]
+def frames(end):
+    with end.makefile("rb") as stream:
+        while size := stream.read(4):
+            yield bytearray(size + stream.read(int.from_bytes(size, "big")))
+def serve(client):
+    try:
+        with client, socket.create_connection((socket.gethostname(), 9094)) as broker:
+            responses = frames(broker)
+            for request in frames(client):
+                broker.sendall(request)
+                response = next(responses, b"")
+                if request[5] == KEY and response[13:15] == bytes([0, OLD]) and left:
+                    left.pop()
+                    response[14] = NEW
+                client.sendall(response)
+    except OSError: pass
+listener = socket.create_server(("", 9092))
+while True:
+    threading.Thread(target=serve, args=[listener.accept()[0]]).start()
+"""
+
+
+def behind_proxy(key, new, old=0):
+    proxy = PROXY.replace("KEY", str(key)).replace("OLD", str(old)).replace("NEW", str(new))
+    listeners = "--set listeners=PLAINTEXT://{{name}}:9094,CONTROLLER://{{name}}:9093"
+    listeners += " --set advertised.listeners=PLAINTEXT://{{name}}:9092"
+    return brokers.cluster(before=f"python3 -S -c '{proxy}' &", options=listeners)
+
+
+@pytest.mark.parametrize(
+    "key, code, variant",
+    [
+        (14, 14, "SyncGroup/COORDINATOR_LOAD_IN_PROGRESS"),
+        (14, 27, None),
+        (12, 82, "Heartbeat/FENCED_INSTANCE_ID"),
+        (22, 7, "InitProducerId/REQUEST_TIMED_OUT"),
+    ],
+)
+def test_an_error_that_would_end_a_java_client_is_a_failure_of_its_request(key, code, variant):
+    clients = brokers.CLIENTS.replace('"100ms"', '"100ms", transactional = true')
+    clients += 'group = [{ name = "readers", every = "100ms" }]\n'
+    scenario = brokers.saved(clients + behind_proxy(key, code))
+    result = brokers.run(LIVENESS if variant else VALID, scenario, "--json")
+    assert not variant or json.dumps(f"fatal-error/{variant}") in result.stdout
+
+
+# Our broker responds INVALID_REQUEST to the UnregisterBroker of a live broker, and Kafka NONE.
+@pytest.mark.parametrize("code, result", [(42, "passed"), (0, "differs"), (44, "failed")])
+def test_conformance_accepts_the_response_of_our_broker_and_that_of_kafka(code, result):
+    status = 1 if result == "failed" else 0
+    rows = brokers.conformance(status, behind_proxy(64, code, old=42), "--only=cluster", "--json")
+    results = {row["name"]: row["result"] for row in rows.json["tests"]}
+    assert results.pop("cluster: brokers that cannot be unregistered") == result
+    assert set(results.values()) == {"passed", "skipped"}
