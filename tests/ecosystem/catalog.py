@@ -414,6 +414,11 @@ TESTS = {
         "and only there",
         nodes=(),
     ),
+    "servers-artemis": EcosystemTest(
+        servers.artemis,
+        "ActiveMQ Artemis keeps its mapped journal over a power loss, unless it does not sync",
+        nodes=(),
+    ),
     "servers-kafka-releases": EcosystemTest(
         servers.kafka_releases,
         "the general profiles find KAFKA-19888 in Apache Kafka 4.1.1, and 4.1.2 does not show it",

@@ -70,6 +70,19 @@ def kafka_releases(program, folder):
     return f"KAFKA-19888 is found in {bug['minutes']:.1f} processor minutes"
 
 
+def artemis(program, _folder):
+    fetch("artemis")
+    for scenario in "power-loss", "replicated":
+        result = servers.run(program, "artemis", f"artemis/{scenario}.toml", "--seeds", "1..2")
+        expect(result["status"] == 0, f"{scenario}: {result['headline']}")
+
+    # A power loss sometimes keeps all unsynced data, so one seed may lose nothing.
+    unsynced = "--set", 'program[0].environment.JOURNAL_DATASYNC="false"', "--seeds", "1..3"
+    result = servers.run(program, "artemis", "artemis/power-loss.toml", *unsynced)
+    expect("lost-element" in json.dumps(result), f"without syncs: {result['headline']}")
+    return "a broker and a replicated pair lose nothing; without syncs the broker loses messages"
+
+
 def database(name, program, _folder):
     fetch(name)
     scenario = f"{name}/power-loss.toml"
