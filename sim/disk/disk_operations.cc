@@ -141,11 +141,12 @@ void SimDisk::perform_truncate(Operation& operation) {
     truncations_.emplace_back(operation.inode, inode.cache.version());
 }
 
-// The journal holds all name changes and all file truncations.
+// The journal holds all name changes and all file truncations. It does not hold pages that were
+// only overwritten, so the range is empty.
 void SimDisk::commit_journal() {
   names_->settle_all();
   for (const auto& [truncated, version] : std::exchange(truncations_, {})) {
-    if (const std::shared_ptr<Inode> file = truncated.lock()) write_back(*file, version);
+    if (const std::shared_ptr<Inode> file = truncated.lock()) write_back(*file, version, 0, 0);
   }
 }
 

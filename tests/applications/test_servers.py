@@ -143,7 +143,7 @@ class Servers(InFolder):
     @pytest.mark.ci
     def test_a_power_loss_reaches_a_store_outside_the_data_directory(self):
         elsewhere = [*SERVER[:2], "/tmp"]
-        self.assertIn("lost-element", self.journal(1, *command(0, elsewhere)))
+        self.assertIn("lost-element", self.journal(1, *command(0, elsewhere), "--seeds=1..2"))
         self.journal(0, *command(0, [*elsewhere, "--sync"]))
 
     @pytest.mark.ci

@@ -36,7 +36,7 @@ TIMERS = {
     "rebooted-peer": "a keep_alive 1 1 100, a cut, b reboot, a heal, a wait 0.5",
     "no-keep-alive": "a keep_alive 1 1 1, a keep_alive_off, a cut, a sleep 2.5",
     "user-timeout": "a user_timeout 500, a cut, a send, a wait 0.45",
-    "user-timeout-without-data": "a user_timeout 100, a cut, a sleep 0.5",
+    "user-timeout-without-data": "a user_timeout 900, a cut, a sleep 1.5, a heal",
     "user-timeout-ends-probes": "a keep_alive 1 1 100, a user_timeout 1500, a cut, a wait 1.5",
     "closed-window": "a user_timeout 500, a flood",
 }

@@ -73,6 +73,18 @@ void OutsideFiles::before_change(const Descriptor& file) {
   if (OutsideFile* followed = follow(file)) followed->is_written = true;
 }
 
+// Each append is a change of its own, so that a power loss can cut the file after any of them.
+void OutsideFiles::after_write(const Descriptor& file) {
+  OutsideFile* known = find(file);
+  if (known == nullptr) return;
+  const auto size = static_cast<std::uint64_t>(file.status().st_size);
+  if (size > known->cached->size()) {
+    store_differences(known->copy, *known->cached, known->cached->size(), size, Duration{});
+    known->cached->resize(size, Duration{});
+  }
+  if ((::fcntl(file.number(), F_GETFL) & O_DSYNC) != 0) sync(file);
+}
+
 void OutsideFiles::before_shared_mapping(const Descriptor& file) {
   if (OutsideFile* followed = follow(file)) followed->is_mapped = true;
 }

@@ -31,6 +31,7 @@ class OutsideFiles {
 
   void after_create(const Descriptor& file);
   void before_change(const Descriptor& file);
+  void after_write(const Descriptor& file);
   void before_shared_mapping(const Descriptor& file);
 
   // The changes that these functions find are `age` old.

@@ -191,7 +191,7 @@ long Transfers::write_regular_file(const OpenFile& to, const std::function<long(
   if (result <= 0) return result;
 
   touch(to.file, scheduler_.wall());
-  if ((::fcntl(to.file.number(), F_GETFL) & O_DSYNC) != 0) data_.outside().sync(to.file);
+  data_.outside().after_write(to.file);
   return result;
 }
 

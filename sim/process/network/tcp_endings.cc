@@ -64,9 +64,10 @@ std::optional<long> Tcp::before_receive(const Thread& thread, TcpSocket& socket,
   notice_local_reset(socket, file);
   if (socket.error == 0 && socket.late_bytes.empty()) return std::nullopt;
 
-  // Data that arrived before a reset can still be read.
-  if (unread_bytes_of(file) > 0) return std::nullopt;
+  const auto unread = static_cast<std::size_t>(unread_bytes_of(file));
   if (!socket.late_bytes.empty()) {
+    socket.late_bytes.insert(0, unread, '\0');
+    if (unread > 0) ::recv(file.number(), socket.late_bytes.data(), unread, without_waiting);
     const long count = thread.tracee.scatter(message.regions, socket.late_bytes);
     if (count > 0 && (message.flags & MSG_PEEK) == 0) {
       socket.late_bytes.erase(0, static_cast<std::size_t>(count));
@@ -74,6 +75,9 @@ std::optional<long> Tcp::before_receive(const Thread& thread, TcpSocket& socket,
     }
     return count;
   }
+
+  // Data that arrived before a reset can still be read.
+  if (unread > 0) return std::nullopt;
   // After the end of the stream, only a write or SO_ERROR takes the error.
   return socket.has_peer_ended ? 0 : -take_error(socket, file);
 }

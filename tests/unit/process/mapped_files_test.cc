@@ -117,10 +117,10 @@ TEST_CASE("damage: a running process sees bit rot in each way of reading, and ha
   const std::string read = GENERATE(
       "os.pread(file, 99, 0)", "mmap.mmap(file, 0)[:]", "mmap.mmap(file, 0, mmap.MAP_PRIVATE)[:]",
       "os.read(out, os.sendfile(into, file, 0, 99))", "os.read(out, os.splice(file, into, 99, 0))",
-      "os.pread(other, os.copy_file_range(file, other, 99, 0), 0)");
+      "os.pread(other, ctypes.CDLL(None).copy_file_range(file, None, other, None, 99, 0), 0)");
   CAPTURE(read);
   PythonServer server(R"(
-import mmap
+import ctypes, mmap
 file, other = (os.open(name, os.O_CREAT | os.O_RDWR) for name in "ab")
 out, into = os.pipe()
 os.write(file, b"sound")
