@@ -34,6 +34,12 @@ class ApplicationSystem : public System,
   // The cluster has the other tables of a scenario.
   Spec default_spec() const override { return cluster_.default_spec(); }
 
+  bool applies_rule(const Scenario& scenario, const checkers::Rule& rule) const override {
+    return cluster_.applies_rule(scenario, rule);
+  }
+  std::vector<std::string>* forbidden_rules(Scenario& scenario) const override {
+    return cluster_.forbidden_rules(scenario);
+  }
   void sample(SampledScenario& drawn) const override { cluster_.sample(drawn); }
   std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override {
     return cluster_.hosting().external_programs(scenario);

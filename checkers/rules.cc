@@ -414,7 +414,7 @@ constexpr std::array built_in_rules{
          "after the faults, a working share group finishes every record", "KIP-932"},
     Rule{anomaly::share_exhausted, safety, "log",
          "a record is accepted or rejected before its attempts run out",
-         "KIP-932 does not promise it; never a failure"},
+         "KIP-932 does not promise it; a failure only by checks.forbid"},
     Rule{anomaly::lost_message, safety, "messaging",
          "a consumer receives each acknowledged message before the queue is empty",
          "Jepsen's checker total-queue"},
@@ -561,6 +561,10 @@ bool is_about_inner_state(const Rule& rule) {
   constexpr auto monitors = std::to_array<std::string_view>(
       {"quorum", "metadata", "controller", "replicas", "coordinators", "disks", history_checker});
   return std::ranges::count(monitors, rule.checker) > 0;
+}
+
+bool is_built_in(const Rule& rule) {
+  return std::ranges::contains(built_in_rules, rule.anomaly, &Rule::anomaly);
 }
 
 void register_rules(std::span<const Rule> added) {

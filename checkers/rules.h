@@ -272,6 +272,9 @@ struct Rule {
 /// Returns whether the rule's checker looks into the servers, which only the simulator can do.
 bool is_about_inner_state(const Rule& rule);
 
+/// Returns false for a rule that register_rules() has added.
+bool is_built_in(const Rule& rule);
+
 /// Adds the rules of a system under test. `added` must list causes before their consequences. The
 /// new rules precede the built-in rules, which check what clients see. A rule is skipped if its
 /// name is already registered. Requires: no run has begun, and the strings outlive all runs.

@@ -2,9 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <stdexcept>
+
 namespace faultline::checkers {
 
 std::uint64_t Verdict::count(std::string_view name) const {
+  if (find_rule(name) == nullptr) throw std::invalid_argument("count(): " + misspelt(name));
   std::uint64_t sum = 0;  // Tolerated instances and failures have separate entries.
   for (const AnomalyCount& entry : counts) {
     if (entry.anomaly == name) sum += entry.count;

@@ -141,7 +141,8 @@ struct Verdict {
   LinearizabilityCoverage linearizability;  // Only LogPromises::real_time fills this in.
   ShareTotals shares;
 
-  /// Returns how often the anomaly `name` occurred.
+  /// Returns how often the anomaly `name` occurred. Throws std::invalid_argument if no rule has
+  /// that name, because a user's assertion that its count is 0 would always hold.
   std::uint64_t count(std::string_view name) const;
 };
 

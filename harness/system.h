@@ -134,6 +134,15 @@ class System {
   virtual Spec default_spec() const { return {}; }
   /// Reports problems in the system's tables.
   virtual void check(const Scenario& /*scenario*/, Problems& /*problems*/) const {}
+  /// Returns whether a run of `scenario` can break `rule`, which is not in the catalog.
+  /// `checks.tolerate` may name only such rules (checkers/rule_needs.h).
+  virtual bool applies_rule(const Scenario& /*scenario*/, const checkers::Rule& /*rule*/) const {
+    return true;
+  }
+  /// Returns the list `checks.forbid` in the system's tables, or nullptr if they have none.
+  virtual std::vector<std::string>* forbidden_rules(Scenario& /*scenario*/) const {
+    return nullptr;
+  }
   /// Turns the ranges in the system's tables into the values for one seed.
   virtual void sample(SampledScenario& /*drawn*/) const {}
 

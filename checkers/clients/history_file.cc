@@ -76,6 +76,7 @@ static void list_fields(const JsonFields& json, LogPromises& it) {
   json("read_uncommitted_processes", it.read_uncommitted_processes);
   json("offsets_retention", it.offsets_retention)("producer_expiration", it.producer_expiration);
   json("resets", it.resets)("unfenced_processes", it.unfenced_processes);
+  json("forbids_exhaustion", it.forbids_exhaustion);
 }
 
 static void list_fields(const JsonFields& json, MeasureBound& it) {

@@ -9,6 +9,10 @@
 #include "checkers/coordination/rules.h"
 #include "checkers/finding_list.h"
 #include "checkers/formats/check_text.h"
+#include "checkers/formats/workload.h"
+#include "checkers/log/check_log.h"
+#include "checkers/messaging/check.h"
+#include "checkers/rule_needs.h"
 #include "checkers/shares/check_shares.h"
 
 namespace faultline::checkers {
@@ -82,6 +86,41 @@ Verdict check_sessions_and_bounds(const RunHistory& history) {
 }
 
 }  // namespace
+
+bool can_find(std::string_view model, const Rule& rule) {
+  if (model == printed_log_checker) {
+    const RuleNeed need = need_of(rule);
+    return need == RuleNeed::log || rule.anomaly == anomaly::replicas_differ ||
+           std::ranges::contains(cycles_normal_with_writes(), rule.anomaly);
+  }
+
+  const Result<formats::Workload> workload = formats::workload_of_model(model);
+  if (!workload) return false;
+  // A set whose history has `contains` or `remove` is checked for linearizability.
+  if (rule.anomaly == anomaly::not_linearizable)
+    return workload->kind == formats::WorkloadKind::model || *workload == formats::jepsen_set;
+  return workload->kind == formats::WorkloadKind::messaging &&
+         std::ranges::contains(messaging::anomalies_of(workload->checker), rule.anomaly);
+}
+
+bool can_find(const RunHistory& history, const Rule& rule) {
+  const Guarantees& guarantees = history.guarantees;
+  const auto of_object = [&](const ObjectHistory& object) { return can_find(object.model, rule); };
+  if (std::ranges::any_of(history.objects, of_object)) return true;
+  if (history.sessions != nullptr &&
+      (rule.anomaly == anomaly::not_linearizable ||
+       std::ranges::contains(coordination::rules, rule.anomaly, &Rule::anomaly)))
+    return true;
+
+  const RuleNeed need = need_of(rule);
+  if (need == RuleNeed::property) return !guarantees.bounds.empty() || !guarantees.commands.empty();
+  if (!guarantees.log) return false;
+  if (need == RuleNeed::share_group) return !history.log.shares.groups.empty();
+  if (need == RuleNeed::isolation)
+    return guarantees.log->dependencies != Dependencies::none &&
+           std::ranges::contains(cycles_normal_with_writes(), rule.anomaly);
+  return is_of_log_history(need);
+}
 
 Result<Verdict> check_history(const RunHistory& history, linearizability::Options search) {
   const Guarantees& guarantees = history.guarantees;

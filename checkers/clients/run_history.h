@@ -48,6 +48,9 @@ struct EventLine {
 /// As ObjectHistory::model: sends and polls in the syntax of Jepsen's Kafka workload.
 inline constexpr std::string_view printed_log_checker = "log";
 
+/// Returns whether the checker that ObjectHistory::model names can find a violation of `rule`.
+bool can_find(std::string_view model, const Rule& rule);
+
 /// The operations for one model or checker of `check --model`, in that checker's syntax.
 struct ObjectHistory {
   std::string model{};    // Empty if only the test program knows how to check the operations.
@@ -69,5 +72,8 @@ struct RunHistory {
 /// Returns: `unknown`, with the reason, if nothing has failed but some part could not be checked.
 /// Errors: malformed or invalid_argument, if the events of an object do not fit its model.
 Result<Verdict> check_history(const RunHistory& history, linearizability::Options search = {});
+
+/// Returns whether check_history() applies `rule` to `history`.
+bool can_find(const RunHistory& history, const Rule& rule);
 
 }  // namespace faultline::checkers

@@ -163,6 +163,8 @@ struct LogPromises {
   /// The groups whose polls must return every record below the group's last committed offset, also
   /// one that retention has deleted.
   std::vector<std::string> at_least_once_groups{};
+  /// Whether a record of a share group that runs out of attempts is a failure.
+  bool forbids_exhaustion = false;
   /// The groups whose polls must not return any record twice.
   std::vector<std::string> at_most_once_groups{};
   /// The groups in which each member has its own epoch instead of a common generation (KIP-848). A

@@ -134,7 +134,7 @@ Verdict check_shares(const LogHistory& history, const LogPromises& promises) {
   }
 
   std::vector<std::string> tolerated = promises.tolerated;
-  tolerated.emplace_back(anomaly::share_exhausted);
+  if (!promises.forbids_exhaustion) tolerated.emplace_back(anomaly::share_exhausted);
   FindingList found(tolerated, promises.findings_per_anomaly);
   const std::vector<shares::QueueLog> logs = shares::queue_logs(history, log_model, promises);
   const shares::FaultDelays delays(history);

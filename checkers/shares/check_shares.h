@@ -13,7 +13,8 @@
 namespace faultline::checkers {
 
 /// Checks `history.shares`, and fills in Verdict::shares. Of the promises, it uses `tolerated` and
-/// `retention`. Records whose attempts ran out are `share-exhausted`, which is never a failure.
+/// `retention`. Records whose attempts ran out are `share-exhausted`, which is a failure only with
+/// `forbids_exhaustion`.
 /// Returns: `unknown`, with the reason, if nothing has failed but a group has tested too little.
 Verdict check_shares(const LogHistory& history, const LogPromises& promises = {});
 

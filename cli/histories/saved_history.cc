@@ -120,6 +120,11 @@ Result<> check_saved_history(checkers::HistoryFile file, const FileTask& task,
         std::ranges::none_of(file.log.operations, [](const auto& one) { return one.final_read; }))
       guarantees.log->require_final_reads = true;
   }
+  for (const std::string& name : task.tolerated) {
+    if (!can_find(file.history(), checkers::rule_of(name)))
+      return Error(Errc::invalid_argument,
+                   fmt::format("--tolerate {}: no checker of this history has that rule", name));
+  }
   guarantees.tolerated.insert(guarantees.tolerated.end(), task.tolerated.begin(),
                               task.tolerated.end());
 

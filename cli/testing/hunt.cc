@@ -19,6 +19,7 @@
 #include "harness/hunt/folder.h"
 #include "harness/hunt/hunt.h"
 #include "harness/hunt/profiles.h"
+#include "harness/scenario/rule_names.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/scenario/text_values.h"
 #include "reports/text.h"
@@ -42,8 +43,9 @@ Result<std::uint64_t> shard_in(const std::string& text) {
 
 Result<harness::Scenario> profile_with(const harness::Scenario& profile,
                                        std::span<const std::string> settings) {
-  harness::ReadScenario read = harness::read_scenario(
-      *profile.system, harness::write_scenario(profile), profile.name, settings);
+  harness::ReadScenario read =
+      harness::read_scenario(*profile.system, harness::write_scenario(profile), profile.name,
+                             settings, nullptr, harness::IdleRuleNames::accepted);
   if (read.problems.empty()) return std::move(read.scenario);
   return Error(Errc::invalid_argument, to_string(read.problems.front(), profile.name));
 }
@@ -173,6 +175,8 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
                  profile.name, *like);
     profiles.push_back(TRY(profile_with(profile, settings)));
   }
+  if (std::string problem = harness::problem_of_shared_rule_names(profiles); !problem.empty())
+    return Error(Errc::invalid_argument, "--set " + std::move(problem));
 
   for (const std::string& file : files) {
     std::error_code ignored;

@@ -130,8 +130,12 @@ Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::
                                          const harness::Scenario* cluster) {
   const Result<const harness::System*> system = harness::system_of(program.systems, text);
   if (!system) return Error(Errc::invalid_argument, file + ": system: " + system.error().detail);
+  const auto sets_checks = [](const std::string& setting) { return setting.starts_with("checks"); };
+  const bool is_as_stored = is_part_of_report(file) && !harness::is_stream(file) &&
+                            std::ranges::none_of(settings, sets_checks);
   harness::ReadScenario read = harness::read_scenario(
-      **system, text, std::filesystem::path(file).stem().string(), settings, cluster);
+      **system, text, std::filesystem::path(file).stem().string(), settings, cluster,
+      is_as_stored ? harness::IdleRuleNames::accepted : harness::IdleRuleNames::refused);
   if (read.problems.empty()) {
     std::error_code ignored;
     const bool is_file =

@@ -41,7 +41,8 @@ Corpus::Corpus(const std::filesystem::path& root, const harness::Scenario& profi
 void Corpus::load(const std::filesystem::path& file, const harness::Scenario& profile) {
   const Result<std::string> text = harness::load_text(file);
   if (!text || file.stem() != fmt::format("{:016x}", hash_text(*text))) return;
-  harness::ReadScenario read = harness::read_scenario(*profile.system, *text, profile.name);
+  harness::ReadScenario read = harness::read_scenario(*profile.system, *text, profile.name, {},
+                                                      nullptr, IdleRuleNames::accepted);
   if (!read.problems.empty() || !starts_same_programs(read.scenario, profile)) return;
 
   Attempt attempt{std::move(read.scenario)};

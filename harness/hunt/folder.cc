@@ -50,7 +50,8 @@ Result<bool> fails_again(std::span<const Scenario> profiles, const fs::path& fol
   const std::string page = TRY(harness::load_text(folder / cause.folder / "report.html"));
   const reports::Summary summary = TRY(reports::summary_in(page));
   const harness::ReadScenario read =
-      harness::read_scenario(*profiles.front().system, summary.scenario, summary.name);
+      harness::read_scenario(*profiles.front().system, summary.scenario, summary.name, {}, nullptr,
+                             IdleRuleNames::accepted);
   if (!read.problems.empty() || !summary.seed) return false;
 
   const auto is_its_profile = [&](const Scenario& profile) {

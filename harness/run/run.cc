@@ -162,10 +162,16 @@ void Run::report(checkers::Finding finding) {
 }
 
 void Run::report(const checkers::Verdict& verdict) {
-  for (const checkers::AnomalyCount& count : verdict.counts)
-    broken_[checkers::rank_of(count.anomaly)].counts.push_back(count);
+  // A system's own checker need not know what the scenario tolerates.
+  const auto fails = [this](const auto& one) {
+    return one.failure && !std::ranges::contains(scenario.tolerate, one.anomaly);
+  };
+  for (checkers::AnomalyCount count : verdict.counts) {
+    count.failure = fails(count);
+    broken_[checkers::rank_of(count.anomaly)].counts.push_back(std::move(count));
+  }
   for (const checkers::Finding& finding : verdict.findings) {
-    if (finding.failure) broken_[checkers::rank_of(finding.anomaly)].findings.push_back(finding);
+    if (fails(finding)) broken_[checkers::rank_of(finding.anomaly)].findings.push_back(finding);
   }
   if (verdict.outcome != checkers::Verdict::Outcome::unknown) return;
   report({.anomaly = std::string(checkers::anomaly::not_checked), .sentence = verdict.reason});

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "harness/scenario/rule_names.h"
 #include "harness/scenario/setting.h"
 #include "harness/scenario/toml_parser.h"
 #include "harness/system.h"
@@ -9,7 +10,8 @@
 namespace faultline::harness {
 
 ReadScenario read_scenario(const System& system, std::string_view text, std::string_view name,
-                           std::span<const std::string> settings, const Scenario* cluster) {
+                           std::span<const std::string> settings, const Scenario* cluster,
+                           IdleRuleNames idle) {
   ParsedToml parsed = parse_toml(text);
   Problems problems;
   for (Problem& problem : parsed.problems) problems.unparsed(std::move(problem));
@@ -24,6 +26,9 @@ ReadScenario read_scenario(const System& system, std::string_view text, std::str
   ReadScenario read{Scenario(system), {}};
   read.scenario.name = name;
   fields_of(read.scenario).read({problems, parsed.root, ""});
+  if (idle == IdleRuleNames::refused && problems.all_was_parsed() && problems.all_was_read() &&
+      problems.count() == 0)
+    check_rule_names(read.scenario, problems);
   if (cluster != nullptr && has_episodes(read.scenario))
     system.hosting().borrow_programs(read.scenario, *cluster);
   if (problems.all_was_parsed()) check_scenario(read.scenario, problems);
@@ -67,6 +72,8 @@ Node document_of(const Scenario& scenario) {
   return fields_of(const_cast<Scenario&>(scenario)).write(fields_of(defaults));
 }
 
-std::string write_scenario(const Scenario& scenario) { return toml_text(document_of(scenario)); }
+std::string write_scenario(const Scenario& scenario) {
+  return toml_text(document_of(without_idle_rule_names(scenario)));
+}
 
 }  // namespace faultline::harness

@@ -1,6 +1,7 @@
 // Reads, checks and writes scenario files. The format is described in docs/testing/scenarios.md.
 #pragma once
 
+#include <cstdint>
 #include <span>
 #include <string>
 #include <string_view>
@@ -19,12 +20,17 @@ struct ReadScenario {
   std::vector<Problem> notes{};  // See Problems::note().
 };
 
+/// Whether reading refuses the names of rules that have no effect (rule_names.h). A stored scenario
+/// of an earlier version may have some.
+enum class IdleRuleNames : std::uint8_t { refused, accepted };
+
 /// Reads `text`. `name` is the scenario's name if the file states none. `settings` are KEY=VALUE
 /// pairs that override the file.
 /// For `cluster`, see Hosting::borrow_programs().
 ReadScenario read_scenario(const System& system, std::string_view text, std::string_view name,
                            std::span<const std::string> settings = {},
-                           const Scenario* cluster = nullptr);
+                           const Scenario* cluster = nullptr,
+                           IdleRuleNames idle = IdleRuleNames::refused);
 
 /// Returns the system that the `system` key in `text` selects, or the first of `systems` if the key
 /// is absent. Errors: invalid_argument.
@@ -40,7 +46,8 @@ std::vector<Problem> problems_of(const Scenario& scenario);
 
 /// Returns the scenario as a document, without the values that equal their defaults.
 Node document_of(const Scenario& scenario);
-/// Like document_of(), but returns text. read_scenario() reads it back.
+/// Like document_of(), but returns text, without the names of rules that have no effect.
+/// read_scenario() reads it back.
 std::string write_scenario(const Scenario& scenario);
 
 }  // namespace faultline::harness

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "checkers/formats/check_text.h"
+#include "checkers/rule_needs.h"
 #include "harness/programs/fixed_environment.h"
 #include "harness/programs/history/deployment.h"
 #include "harness/programs/history/spec.h"
@@ -47,6 +48,15 @@ class ProgramsSystem final : public System, public Hosting, public Shrinking, pu
       if (one.role() == Role::server) add_server_program(topology, one, one.nodes());
     }
     return topology;
+  }
+
+  bool applies_rule(const Scenario& scenario, const checkers::Rule& rule) const override {
+    const checkers::RuleNeed need = checkers::need_of(rule);
+    if (need == checkers::RuleNeed::nothing) return true;
+    if (need == checkers::RuleNeed::property) return !scenario.properties.empty();
+    return std::ranges::any_of(
+        names_in_list(programs_spec_of(scenario).checker),
+        [&](const std::string& checker) { return checkers::can_find(checker, rule); });
   }
 
   void check(const Scenario& scenario, Problems& problems) const override {

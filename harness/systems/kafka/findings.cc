@@ -44,6 +44,7 @@ checkers::LogPromises promises_of(RunState& state) {
     promises.idempotent_processes = state.idempotent_processes;
   }
 
+  promises.forbids_exhaustion = forbids(scenario, anomaly::share_exhausted);
   promises.read_uncommitted_processes = state.read_uncommitted_processes;
   promise_expiries(state, promises);
   promise_retention(state, promises);

@@ -2,6 +2,7 @@
 
 #include "broker/catalog/bugs.h"
 #include "broker/client/admin/visibility_rule.h"
+#include "checkers/rule_needs.h"
 #include "harness/faults/words.h"
 #include "harness/systems/operations/built_in_scenarios.h"
 #include "harness/systems/operations/deployment.h"
@@ -45,6 +46,13 @@ class OperationsSystem final : public System, public Hosting, public Shrinking, 
   OperationsSystem() : System(operations_catalog()) {}
 
   Spec default_spec() const override { return Spec(OperationsSpec()); }
+  bool applies_rule(const Scenario&, const checkers::Rule& rule) const override {
+    using enum checkers::RuleNeed;
+    const checkers::RuleNeed need = checkers::need_of(rule);
+    return need == nothing || need == quorum_state || need == broker_state ||
+           rule.anomaly == checkers::anomaly::lost_write ||
+           rule.anomaly == checkers::anomaly::garbage_read;
+  }
   std::unique_ptr<Deployment> deploy(Run& run) const override { return deploy_operator(run); }
   void sample(SampledScenario& sampled) const override { sample_spec(sampled); }
   void add_usual_faults(Scenario&) const override {}

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checkers/coordination/rules.h"
+#include "checkers/rule_needs.h"
 #include "harness/programs/fixed_environment.h"
 #include "harness/programs/server_programs.h"
 #include "harness/scenario/memory_estimate.h"
@@ -75,6 +76,13 @@ class ZooKeeperSystem final : public System,
   ZooKeeperSystem() : System(zookeeper_catalog()) {}
 
   Spec default_spec() const override { return Spec(ZooKeeperSpec()); }
+  bool applies_rule(const Scenario& scenario, const checkers::Rule& rule) const override {
+    using enum checkers::RuleNeed;
+    const checkers::RuleNeed need = checkers::need_of(rule);
+    if (need == quorum_state) return !has_program_servers(scenario);
+    if (need == property) return !scenario.properties.empty();
+    return need == nothing || need == linearizability;
+  }
   std::unique_ptr<Deployment> deploy(Run& run) const override {
     if (run.scenario.real) return deploy_external_ensemble(run, add_real_ensemble(run));
     if (!has_program_servers(run.scenario)) return deploy_ensemble(run);

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "broker/config/broker_config.h"
+#include "checkers/rule_needs.h"
 #include "harness/programs/presets.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/scripts/files.h"
@@ -273,15 +274,16 @@ class SpecChecker {
     for (const std::string& name : checks.forbid) {
       if (std::ranges::count(scenario_.tolerate, name) > 0)
         problems_.add("checks.forbid", "'" + name + "' is also in 'tolerate'");
+      const checkers::Rule* const rule = checkers::find_rule(name);
+      const bool has_monitors = checks.invariants && spec_.programs.empty() && !scenario_.real;
+      if (rule != nullptr && checkers::is_about_inner_state(*rule) && !has_monitors)
+        problems_.add("checks.forbid", "'" + name +
+                                           "' needs the invariants, which are off with "
+                                           "'invariants = false', programs and real servers");
     }
 
     const std::string& expected = scenario_.expect.finding;
-    const bool unpromised =
-        expected == checkers::anomaly::lost_acks_1 || expected == checkers::anomaly::lost_acks_0 ||
-        expected == checkers::anomaly::lost_by_group ||
-        expected == checkers::anomaly::uncommitted_read ||
-        expected == checkers::anomaly::redelivered || expected == checkers::anomaly::stale_end;
-    if (unpromised && problems_.was_read("checks.forbid") &&
+    if (checkers::is_never_promised(expected) && problems_.was_read("checks.forbid") &&
         std::ranges::count(checks.forbid, expected) == 0)
       problems_.add("expect.finding",
                     "'" + expected + "' is a failure only if 'checks.forbid' lists it");

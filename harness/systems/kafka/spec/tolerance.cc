@@ -1,6 +1,7 @@
 #include "harness/systems/kafka/spec/tolerance.h"
 
 #include <algorithm>
+#include "checkers/rule_needs.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/system.h"
 
@@ -24,6 +25,52 @@ std::vector<std::string> tolerated(const Scenario& scenario) {
 
 bool tolerates(const Scenario& scenario, std::string_view anomaly) {
   return std::ranges::count(tolerated(scenario), anomaly) > 0;
+}
+
+bool forbids(const Scenario& scenario, std::string_view anomaly) {
+  return std::ranges::contains(spec_of(scenario).checks.forbid, anomaly);
+}
+
+std::vector<std::string>* KafkaSystem::forbidden_rules(Scenario& scenario) const {
+  return &spec_of(scenario).checks.forbid;
+}
+
+bool KafkaSystem::applies_rule(const Scenario& scenario, const checkers::Rule& rule) const {
+  using enum checkers::RuleNeed;
+  const KafkaSpec& spec = spec_of(scenario);
+  const checkers::RuleNeed need = checkers::need_of(rule);
+  if (checkers::is_of_log_history(need) && !spec.checks.log) return false;
+
+  // A file for --cluster gets its clients from another scenario.
+  const bool has_any_client = has_program_brokers(scenario) && spec.topics.empty();
+  const bool has_transactions =
+      !spec.pipelines.empty() || std::ranges::any_of(spec.producers, &Producer::transactional);
+  const auto has_keys = [](const Producer& producer) { return producer.keys > 0; };
+  switch (need) {
+    case nothing:
+    case kafka_cluster:
+    case log: return true;
+    case quorum_state:
+    case broker_state: return !has_program_brokers(scenario);
+    case linearizability: return spec.checks.linearizable;
+    case keys: return has_any_client || std::ranges::any_of(spec.producers, has_keys);
+    case transactions: return has_any_client || has_transactions;
+    case members: return has_any_client || !spec.groups.empty() || !spec.pipelines.empty();
+    case consumer_group: return has_any_client || !spec.groups.empty();
+    case deliveries: return has_any_client || !spec.groups.empty() || !spec.share_groups.empty();
+    case pipeline: return has_any_client || !spec.pipelines.empty();
+    case share_group: return has_any_client || !spec.share_groups.empty();
+    case write_bound: return has_any_client || spec.liveness.write_stall.has_value();
+    case produce_bound: return has_any_client || spec.checks.produce_p99.has_value();
+    case ownership_bound: return has_any_client || spec.liveness.ownership.has_value();
+    case property: return has_any_client || !scenario.properties.empty();
+    case own_system:
+    case recency_bound:
+    case fault_claim:
+    case messaging:
+    case isolation: break;
+  }
+  return false;
 }
 
 void KafkaSystem::forbid_loss(Scenario& scenario) const {

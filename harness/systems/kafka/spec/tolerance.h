@@ -14,5 +14,7 @@ namespace faultline::harness {
 std::vector<std::string> tolerated(const Scenario& scenario);
 
 bool tolerates(const Scenario& scenario, std::string_view anomaly);
+/// Returns whether `checks.forbid` lists the anomaly.
+bool forbids(const Scenario& scenario, std::string_view anomaly);
 
 }  // namespace faultline::harness
