@@ -1,5 +1,6 @@
 // Passes the operations that were read to the checker of their model.
 #include <algorithm>
+#include <concepts>
 #include <map>
 #include <variant>
 
@@ -84,6 +85,28 @@ std::vector<std::string> unread_sets(const ReadOperations& read) {
       names.push_back(read.keys[key]);
   }
   return names;
+}
+
+bool has_observation(const ReadOperations& read) {
+  const auto observes = []<class Input>(const Input& input) {
+    if constexpr (std::same_as<Input, lin::RegisterInput>) {
+      return input.kind != Input::Kind::write;
+    } else if constexpr (std::same_as<Input, lin::MultiRegisterInput>) {
+      return !std::ranges::all_of(input.accesses, &Input::Access::write);
+    } else if constexpr (std::same_as<Input, lin::KvInput>) {
+      return input.kind == Input::Kind::get;
+    } else if constexpr (std::same_as<Input, lin::QueueInput>) {
+      return input.kind == Input::Kind::take;
+    } else {
+      return true;  // In the other models a write has a result too.
+    }
+  };
+  return std::visit(
+      [&](const auto& operations) {
+        return std::ranges::any_of(
+            operations, [&](const auto& one) { return one.ok() && observes(one.input); });
+      },
+      read.operations);
 }
 
 lin::Result check(const ReadOperations& read, lin::Options options) {

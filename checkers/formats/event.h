@@ -20,6 +20,8 @@ struct Event {
   EventType type = EventType::invoke;
   bool client = true;  // This is false for the nemesis and other processes that are not clients.
   std::optional<std::int32_t> process;  // The client's process, if the file states it.
+  /// The client's name, if the file gives one in place of a number (read/named_processes.h).
+  std::string_view process_name;
   /// The index that the file states. Indexes ascend, but may have gaps.
   std::optional<std::int64_t> index;
   std::optional<std::int64_t> time;  // nanoseconds

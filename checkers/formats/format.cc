@@ -99,6 +99,19 @@ Result<> load_sample(TextInput& input) {
   while (!input.complete() && input.window().size() < sample_bytes) TRY(input.grow());
   if (input.consumed() == 0 && input.window().starts_with(byte_order_mark))
     input.consume(byte_order_mark.size());
+
+  // The reader of EDN skips the comments of that notation itself, and finds initial values in them.
+  const std::string_view window = input.window();
+  std::size_t comments = 0;
+  std::size_t foreign_comments = 0;
+  while (const std::size_t size = leading_comment_size(window.substr(comments))) {
+    const bool is_of_edn = window[window.find_first_not_of(" \t\r\n", comments)] == ';';
+    comments += size;
+    if (!is_of_edn) foreign_comments = comments;
+  }
+  if (comments == 0) return {};
+  input.consume(detect_format(window.substr(comments)) == Format::edn ? foreign_comments
+                                                                      : comments);
   return {};
 }
 

@@ -1,9 +1,11 @@
 #include "checkers/formats/line_syntax.h"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 
 #include "checkers/formats/event.h"
+#include "checkers/formats/read/named_processes.h"
 
 namespace faultline::formats {
 
@@ -96,6 +98,44 @@ std::optional<std::size_t> jepsen_event_at(std::string_view line) {
     if (is_process(line.substr(first, last + 1 - first))) return first;
   }
   return std::nullopt;
+}
+
+bool resembles_jepsen_event(std::string_view line) {
+  // The last four words: what precedes the process, the process, the type and the function.
+  std::array<std::string_view, 4> words{};
+  for (skip_blanks(line); !line.empty(); skip_blanks(line)) {
+    std::shift_left(words.begin(), words.end(), 1);
+    words.back() = line.substr(0, line.find_first_of(blanks));
+    line.remove_prefix(words.back().size());
+
+    const auto [before, process, type, f] = words;
+    if (!f.starts_with(':') || !is_workload_function(f.substr(1)) || !type.starts_with(':') ||
+        process == ":type")
+      continue;
+    const bool is_type = type == ":invoke" || type == ":ok" || type == ":fail" || type == ":info";
+    const bool begins_with_number =
+        is_process(process) && !process.starts_with(':') && (before.empty() || before == "-");
+    if (is_type || begins_with_number) return true;
+  }
+  return false;
+}
+
+std::size_t leading_comment_size(std::string_view text) {
+  const std::size_t begin = text.find_first_not_of(" \t\r\n");
+  if (begin == std::string_view::npos) return 0;
+  const std::string_view rest = text.substr(begin);
+  if (rest.starts_with("/*")) {
+    const std::size_t end = rest.find("*/", 2);
+    return end == std::string_view::npos ? 0 : begin + end + 2;
+  }
+
+  // In EDN, a '#' also begins a record such as #jepsen.history.Op{...}, or a discarded form.
+  const std::string_view line = rest.substr(0, rest.find('\n'));
+  const std::string_view word = line.substr(0, line.find_first_of(blanks));
+  const bool is_edn = word.starts_with("#_") || (word.size() > 1 && line.contains('{'));
+  const bool is_comment =
+      line.starts_with("//") || line.starts_with(';') || (line.starts_with('#') && !is_edn);
+  return is_comment ? begin + line.size() : 0;
 }
 
 }  // namespace faultline::formats

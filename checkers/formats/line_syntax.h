@@ -34,4 +34,12 @@ std::optional<SessionOperation> parse_session_line(std::string_view line);
 /// :invoke :read nil".
 std::optional<std::size_t> jepsen_event_at(std::string_view line);
 
+/// Returns whether a line that jepsen_event_at() does not take has an operation all the same: its
+/// process is missing or of another kind, or its type is misspelt.
+bool resembles_jepsen_event(std::string_view line);
+
+/// Returns the size of the comment with which `text` begins, or 0. A comment is in /* */, or is a
+/// line that begins with #, // or a semicolon.
+std::size_t leading_comment_size(std::string_view text);
+
 }  // namespace faultline::formats

@@ -1,4 +1,6 @@
 #include "checkers/formats/merged_reader.h"
+#include "checkers/formats/names.h"
+#include "checkers/formats/read/named_processes.h"
 
 #include <fmt/format.h>
 
@@ -68,6 +70,10 @@ class MergedReader final : public EventReader {
 
     if (!head.client) return {};
     if (!head.process) return reader.error("to be merged, each event needs its \"process\"");
+    // Each file has numbered its own names.
+    const Value id =
+        head.process_name.empty() ? Value::integer(*head.process) : Value::text(head.process_name);
+    TRY(processes_.identify_client(id, source.head, reader));
     if (*head.time < source.last_time)
       return reader.error(head.fields.find("time"), "this event is earlier than the one before it");
     source.last_time = *head.time;
@@ -77,7 +83,7 @@ class MergedReader final : public EventReader {
     return reader.error(
         head.fields.find("process"),
         fmt::format("process {} is in {} as well; give the clients of all files different numbers",
-                    *head.process, owner->second->from.name));
+                    plain_text(id), owner->second->from.name));
   }
 
   // Returns whether the source's next event is a fault in our own format. That format lists faults
@@ -189,6 +195,7 @@ class MergedReader final : public EventReader {
     return {};
   }
 
+  NamedProcesses processes_;
   std::vector<Source> sources_;
   std::size_t current_ = 0;  // The source of the last event that was read.
   bool begun_ = false;

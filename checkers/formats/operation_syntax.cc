@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <span>
+#include <utility>
 
 namespace faultline::formats {
 
@@ -195,6 +196,8 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
   writes = true;
   input.key = number_of(target.key, context);
   const Value owner = event.fields.find("owner");
+  if (!owner.is_nil() && (!owner.is_integer() || !std::in_range<std::int32_t>(owner.integer())))
+    return context.reader.error(owner, "\"owner\" must be an integer of 32 bits");
   input.owner =
       owner.is_integer() ? static_cast<std::int32_t>(owner.integer()) : event.process.value_or(0);
   return {};
@@ -327,6 +330,8 @@ faultline::Result<> read_input(const Event& event, const SyntaxContext& context,
 
   input.data = content(event.value.is_map() ? event.value.find("data") : event.value, context);
   const Value version = event.value.find("version");
+  if (!version.is_nil() && !version.is_integer())
+    return context.reader.error(version, "\"version\" must be an integer");
   if (version.is_integer() && version.integer() >= 0 && version.integer() < 1'000'000'000)
     input.version = static_cast<std::int32_t>(version.integer());
   input.sequential = event.value.find("sequential").is_true();
@@ -346,6 +351,8 @@ faultline::Result<> read_output(const Value& value, const Event& event,
 
   output.path = value.find("path").text();
   const Value version = value.find("version");
+  if (!version.is_nil() && !version.is_integer())
+    return context.reader.error(version, "\"version\" must be an integer");
   if (version.is_integer() && version.integer() >= 0 && version.integer() < 1'000'000'000)
     output.version = static_cast<std::int32_t>(version.integer());
   if (input.kind == ZnodeInput::Kind::get)

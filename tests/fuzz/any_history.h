@@ -68,6 +68,9 @@ inline void write_again(Format format, std::string_view text) {
 inline int fuzz_history(Format format, const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   detect_format(text);
+  TextInput with_comments(text, "fuzz");
+  ENSURE(load_sample(with_comments).has_value());
+  ENSURE(text.ends_with(with_comments.window()));
   guess_workload(format, text, true);
   TextInput whole(text, "fuzz");
   std::string_view rest = text;

@@ -44,6 +44,10 @@ bool is_whole(const Event& event) {
 
 }  // namespace
 
+bool is_fault_function(std::string_view f) {
+  return is_lasting(f) || std::ranges::contains(pairs, f, &Pair::ends);
+}
+
 // Ends the active faults that the operation `name` stops, and returns whether there were any. The
 // operation has two events: the first moves the faults to Stage::ending, and the second removes
 // them.

@@ -20,6 +20,9 @@
 
 namespace faultline::formats {
 
+/// Returns whether `f` begins or ends one of the faults of Jepsen's nemeses.
+bool is_fault_function(std::string_view f);
+
 class FaultCollector {
  public:
   /// Records an event that is not from a client. `now` is the event's time.

@@ -144,6 +144,8 @@ class KafkaConverter final : public LogConverter {
       if (!mop.is_sequence() || parts.empty() || !parts[0].is_name())
         return reader_->error(mop, "expected [:send key value] or [:poll]");
       if (parts[0].text() == "poll") {
+        if (parts.size() > 2)
+          return reader_->error(mop, "expected [:poll {key [[offset value] ...]}]");
         polls = true;
       } else if (parts[0].text() == "send" && parts.size() == 3) {
         const Value& value = parts[2];
@@ -224,6 +226,8 @@ class KafkaConverter final : public LogConverter {
   }
 
   Result<> read_messages(const Value& key, const Value& messages, OperationId id) {
+    if (!messages.is_collection() && !messages.is_nil())
+      return reader_->error(messages, "expected [[offset value] ...]");
     const checkers::PartitionIndex partition = builder_.partition(plain_text(key));
     if (messages.items().empty()) builder_.recorder().add_found_empty(id, partition);
     for (const Value& message : messages.items()) {

@@ -79,6 +79,10 @@ linearizability::Result check(const ReadOperations& read, linearizability::Optio
 /// trivially linearizable, even if elements were lost.
 std::vector<std::string> unread_sets(const ReadOperations& read);
 
+/// Returns whether a successful operation has a result that the model could refuse. Writes alone
+/// are linearizable in any order.
+bool has_observation(const ReadOperations& read);
+
 class OperationConverter {
  public:
   explicit OperationConverter(Model model, InitialValues initial = {});

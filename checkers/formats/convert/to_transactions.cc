@@ -29,6 +29,7 @@ Mop mop_of(const Value& mop) {
   const std::span<const Value> parts = mop.items();
   if (!mop.is_sequence() || parts.size() < 2 || !parts[0].is_name()) return Mop::none;
   const std::string_view name = parts[0].text();
+  if (parts.size() > 3) return Mop::none;
   if (name == "r" || name == "read") return Mop::read;
   if (parts.size() != 3) return Mop::none;
   if (name == "append") return Mop::append;
@@ -178,6 +179,7 @@ Result<> TransactionConverter::complete(const Event& event, const EventReader& r
 void TransactionConverter::add_operation(const Value& mop, const Write& request) {
   const std::span<const Value> parts = mop.items();
   const Key key = request.key;
+  if (request.function == Function::read_unknown && parts.size() == 3) ++reads_;
   if (request.function == Function::append) {
     builder_.append(key, request.value);
   } else if (request.function == Function::write) {
@@ -264,6 +266,7 @@ ReadTransactions TransactionConverter::take() && {
   builder_.set_has_realtime(realtime_ && !pairing_.completions_only());
   ReadTransactions result;
   result.cut_short = builder_.full();
+  result.reads = reads_;
   result.history = take_history();
   result.initial = std::move(initial_);
   result.vacuity = tally_.vacuity();

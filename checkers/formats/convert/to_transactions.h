@@ -26,6 +26,7 @@ struct ReadTransactions {
   checkers::Vacuity vacuity;
   /// True if the history was too long for 32-bit indices, so that the rest was not read.
   bool cut_short = false;
+  std::uint64_t reads = 0;  // The micro-operations that have returned a value.
 };
 
 class TransactionConverter {
@@ -83,6 +84,7 @@ class TransactionConverter {
   std::vector<std::uint32_t> small_keys_;
   std::string text_;
   std::uint32_t operations_ = 0;
+  std::uint64_t reads_ = 0;
 };
 
 }  // namespace faultline::formats

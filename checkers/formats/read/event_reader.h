@@ -79,7 +79,7 @@ std::unique_ptr<EventReader> make_reader(Format format, TextInput& input);
 inline constexpr std::size_t sample_bytes = 1u << 20;
 
 /// Extends the window of `input` to `sample_bytes` or to the end of the input, and skips a byte
-/// order mark. Errors: any error of the input.
+/// order mark and the comments before the first event. Errors: any error of the input.
 Result<> load_sample(TextInput& input);
 
 }  // namespace faultline::formats

@@ -1,12 +1,9 @@
 // Reads Jepsen's history.txt and jepsen.log (old and new), skipping lines that are not events.
 // - A line of history.txt looks like "5<TAB>:invoke<TAB>:cas<TAB>[1 2]".
 // - A line of jepsen.log ends with the same fields: "INFO jepsen.util - 5 :invoke :cas [1 2]".
-#include <fmt/format.h>
-
-#include <limits>
-
 #include "checkers/formats/line_syntax.h"
 #include "checkers/formats/read/form_parser.h"
+#include "checkers/formats/read/named_processes.h"
 #include "checkers/formats/read/readers.h"
 
 namespace faultline::formats {
@@ -26,6 +23,10 @@ class JepsenLogReader final : public EventReader {
       if (!line) return false;
       line_size_ = line->size;
       const std::optional<std::size_t> at = jepsen_event_at(line->text);
+      if (!at && resembles_jepsen_event(line->text))
+        return input_.error(0,
+                            "this line has an operation, but is no event: expected a process (an "
+                            "integer or a keyword), and then :invoke, :ok, :fail or :info");
       if (!at) continue;
       TRY(read_event(line->text, *at, event));
       return true;
@@ -44,15 +45,6 @@ class JepsenLogReader final : public EventReader {
 
     Value process;
     TRY(read(process));
-    if (process.is_integer()) {
-      if (process.integer() < std::numeric_limits<std::int32_t>::min() ||
-          process.integer() > std::numeric_limits<std::int32_t>::max()) {
-        return error(process, "the process must be an integer of 32 bits");
-      }
-      event.process = static_cast<std::int32_t>(process.integer());
-    } else {
-      event.client = false;
-    }
 
     Value type;
     TRY(read(type));
@@ -66,6 +58,7 @@ class JepsenLogReader final : public EventReader {
     if (!f.is_name() && !f.is_nil())
       return error(f, "expected the operation's name (:read, :write, ...) after its type");
     event.f = f.text();
+    TRY(processes_.identify(process, event, *this));
 
     // Nemesis output and exception text may not be valid EDN. So skip the former, and tolerate an
     // unparsable error field unless the operation succeeded.
@@ -89,6 +82,7 @@ class JepsenLogReader final : public EventReader {
   TextInput& input_;
   Arena arena_;
   FormParser parser_;
+  NamedProcesses processes_{/*has_only_events=*/false};
   std::size_t line_size_ = 0;
   std::size_t event_at_ = 0;
 };

@@ -2,12 +2,17 @@
 // an array.
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <limits>
 #include <optional>
 #include <string>
+#include <utility>
 
+#include "base/suggest.h"
 #include "checkers/formats/convert/initial_values.h"
 #include "checkers/formats/read/form_parser.h"
+#include "checkers/formats/read/named_processes.h"
 #include "checkers/formats/read/readers.h"
 
 namespace faultline::formats {
@@ -112,6 +117,7 @@ class MapReader final : public EventReader {
     const Value version = form_.find("version");
     if (!version.is_integer() || version.integer() != 1)
       return error(version, "expected \"version\":1");
+    TRY(refuse_misspelt_header_keys());
 
     header_ = header_arena_.deep_copy(form_);
     initial_ = header_.find("initial");
@@ -134,7 +140,8 @@ class MapReader final : public EventReader {
       TRY(read_field(entries[i].text(), entries[i], entries[i + 1], event, has_type));
     if (!has_type)
       return error(form_, "\"type\" is missing: an event has one of invoke, ok, fail, info");
-    return {};
+    TRY(refuse_repeated_fields(entries));
+    return read_process(map.find("process"), event);
   }
 
   std::string_view map_hint() const {
@@ -148,8 +155,6 @@ class MapReader final : public EventReader {
     if (name == "type") {
       TRY(read_type(value, event));
       has_type = true;
-    } else if (name == "process") {
-      TRY(read_process(value, event));
     } else if (name == "f") {
       if (!value.is_name() && !value.is_nil()) return error(value, "\"f\" must be a name");
       event.f = value.text();
@@ -182,18 +187,37 @@ class MapReader final : public EventReader {
     return error(value, R"("type" must be "invoke", "ok", "fail" or "info")");
   }
 
-  Result<> read_process(const Value& value, Event& event) const {
-    if (value.is_integer()) {
-      if (value.integer() < std::numeric_limits<std::int32_t>::min() ||
-          value.integer() > std::numeric_limits<std::int32_t>::max()) {
-        return error(value, "\"process\" must be an integer of 32 bits");
-      }
-      event.process = static_cast<std::int32_t>(value.integer());
-    } else if (value.is_name()) {
-      event.client = false;
-    } else if (!value.is_nil()) {
-      return error(value,
-                   "\"process\" must be an integer, or a name for a process that is not a client");
+  Result<> read_process(const Value& id, Event& event) {
+    if (id.is_nil()) return {};
+    if (!id.is_integer() && !id.is_name())
+      return error(id, "\"process\" must be an integer or a name");
+    return processes_.identify(id, event, *this);
+  }
+
+  // A checker would see only one of the two values.
+  Result<> refuse_repeated_fields(std::span<const Value> entries) const {
+    constexpr std::array<std::string_view, 5> checked{"type", "process", "f", "value", "key"};
+    std::array<bool, checked.size()> is_seen{};
+    for (std::size_t i = 0; i < entries.size(); i += 2) {
+      const auto* const field = std::ranges::find(checked, entries[i].text());
+      if (field == checked.end()) continue;
+      if (std::exchange(is_seen[static_cast<std::size_t>(field - checked.begin())], true))
+        return error(entries[i], fmt::format("\"{}\" is in this event twice", *field));
+    }
+    return {};
+  }
+
+  // Other tools may add keys of their own, but a misspelt one would change the verdict.
+  Result<> refuse_misspelt_header_keys() const {
+    static constexpr auto known = std::to_array<std::string_view>(
+        {"format", "version", "model", "initial", "partitions", "clients", "senders", "guarantees",
+         "objects", "zookeeper", "shares", "recreated"});
+    for (std::size_t i = 0; i < form_.items().size(); i += 2) {
+      const Value& key = form_.items()[i];
+      if (std::ranges::contains(known, key.text())) continue;
+      if (const std::string_view meant = closest_word(key.text(), known); !meant.empty())
+        return error(key,
+                     fmt::format(R"(unknown key "{}"; did you mean "{}"?)", key.text(), meant));
     }
     return {};
   }
@@ -238,6 +262,7 @@ class MapReader final : public EventReader {
   FormParser parser_;
   const Notation notation_;
   const bool with_header_;
+  NamedProcesses processes_;
   Value header_;
   Value initial_;
   Value form_;

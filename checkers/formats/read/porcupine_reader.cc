@@ -117,6 +117,7 @@ class PorcupineReader final : public EventReader {
   Result<> add() {
     if (!form_.is_map())
       return bad("expected an operation: an object with ClientId, Input, Call, Output and Return");
+    TRY(refuse_misspelt_keys());
     TimedOperation operation;
     operation.position = position_;
     operation.call = TRY(time(form_, "Call", std::nullopt));
@@ -131,6 +132,7 @@ class PorcupineReader final : public EventReader {
     const Value* output = find_any(form_, {"Output"});
     operation.completion = operation.invocation;
     operation.completion.type = EventType::ok;
+    if (output != nullptr) TRY(refuse_unknown_result(*output, operation.completion.f));
     read_output(output == nullptr ? Value() : *output, operation.completion);
     if (is_filler(operation.completion)) operation.completion.value = {};
 
@@ -147,6 +149,28 @@ class PorcupineReader final : public EventReader {
     input_.consume(parser_.position());
     arena_.clear();
     return {};
+  }
+
+  // Without its "Return" or its "Output", an operation would have no result to be checked.
+  Result<> refuse_misspelt_keys() const {
+    if (find_any(form_, {"Return"}) != nullptr && find_any(form_, {"Output"}) != nullptr) return {};
+    constexpr std::array<std::string_view, 6> known{"ClientId", "Input",  "Call",
+                                                    "Output",   "Return", "Metadata"};
+    for (std::size_t i = 0; i < form_.items().size(); i += 2) {
+      const std::string_view key = form_.items()[i].text();
+      const auto is_key = [&](std::string_view name) { return equal_ignoring_case(key, name); };
+      if (std::ranges::none_of(known, is_key))
+        return bad(fmt::format(
+            R"(unknown key "{}" in an operation that lacks its "Output" or its "Return")", key));
+    }
+    return {};
+  }
+
+  Result<> refuse_unknown_result(const Value& output, std::string_view f) const {
+    if (!output.is_map() || output.items().empty() || is_write(f) ||
+        find_any(output, {"value", "val", "exists", "ok", "unknown"}) != nullptr)
+      return {};
+    return bad(R"(the result is not known: expected "value", "exists" or "ok" in "Output")");
   }
 
   Error bad(std::string_view message) const { return input_.error(position_, message); }
@@ -219,11 +243,14 @@ class PorcupineReader final : public EventReader {
   // Returns whether the output is only a placeholder. All operations of a Go program share one
   // output type, so even a write returns a number or a string.
   static bool is_filler(const Event& completion) {
+    return (completion.value.is_integer() || completion.value.is_name()) && is_write(completion.f);
+  }
+
+  static bool is_write(std::string_view f) {
     constexpr std::array<std::string_view, 14> writes{
         "write", "w",     "put", "set",    "append", "send",   "enqueue",
         "push",  "offer", "add", "insert", "remove", "delete", "init"};
-    return (completion.value.is_integer() || completion.value.is_name()) &&
-           std::ranges::find(writes, completion.f) != writes.end();
+    return std::ranges::contains(writes, f);
   }
 
   static void read_output(const Value& output, Event& event) {
