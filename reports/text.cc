@@ -164,8 +164,4 @@ std::vector<Row> vacuity_rows(const Vacuity& did, const checkers::Impact& impact
   return rows;
 }
 
-std::string vacuity_text(const Vacuity& vacuity, const checkers::Impact& impact) {
-  return rows_text(vacuity_rows(vacuity, impact));
-}
-
 }  // namespace faultline::reports

@@ -29,7 +29,6 @@ std::string findings_text(const checkers::Verdict& verdict, const checkers::LogH
 
 /// Returns rows that summarise how much the run has tested.
 std::vector<Row> vacuity_rows(const checkers::Vacuity& vacuity, const checkers::Impact& impact);
-std::string vacuity_text(const checkers::Vacuity& vacuity, const checkers::Impact& impact);
 
 /// Returns the row that says whether a log was linearizable. `gaps` has a reason for each partition
 /// that was not checked in full.

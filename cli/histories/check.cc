@@ -3,18 +3,22 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
 #include <map>
 #include <nlohmann/json.hpp>
 
-#include "base/suggest.h"
+#include "base/names/printable.h"
+#include "cli/common/conclude.h"
+#include "cli/common/interruption.h"
 #include "cli/common/process_limits.h"
 #include "cli/common/progress.h"
 #include "cli/histories/check_file.h"
+#include "cli/histories/check_report.h"
+#include "cli/histories/check_task.h"
 #include "cli/histories/corpus_manifest.h"
+#include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
 #include "harness/campaign/worker_pool.h"
 #include "harness/report/index.h"
@@ -31,137 +35,8 @@ struct Job {
   FileTask task;
   std::optional<Expectation> expected;
   FileReport report;
+  bool is_done = false;
 };
-
-std::string did_you_mean(std::string_view word, std::span<const std::string_view> known) {
-  const std::string_view near = closest_word(word, known);
-  return near.empty() ? fmt::format("; there are {}", fmt::join(known, ", "))
-                      : fmt::format("; did you mean {}?", near);
-}
-
-Result<std::optional<formats::Workload>> chosen_workload(const CheckOptions& options) {
-  const int choices = (options.model.empty() ? 0 : 1) + (options.log ? 1 : 0) +
-                      (options.list_append ? 1 : 0) + (options.rw_register ? 1 : 0);
-  if (choices > 1)
-    return Error(Errc::invalid_argument,
-                 "--model, --log, --elle-list-append and --elle-register exclude each other");
-
-  using formats::Workload;
-  using formats::WorkloadKind;
-  if (options.log) return std::optional(Workload{WorkloadKind::log});
-  if (options.list_append) return std::optional(Workload{WorkloadKind::list_append});
-  if (options.rw_register) return std::optional(Workload{WorkloadKind::rw_register});
-  if (options.model.empty()) return std::optional<Workload>();
-  const Result<Workload> named = formats::workload_of_model(options.model);
-  if (!named) return Error(Errc::invalid_argument, "--model " + named.error().detail);
-  return std::optional(*named);
-}
-
-Result<std::uint64_t> count_of(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (text.empty() || error != std::errc{} || end != text.data() + text.size())
-    return Error(Errc::invalid_argument, "expected a number");
-  return number;
-}
-
-Result<Ratio> ratio_of(std::string_view text) {
-  const std::size_t slash = text.find('/');
-  if (slash == std::string_view::npos)
-    return Error(Errc::invalid_argument, "expected a fraction such as 9/10");
-  const std::uint64_t part = TRY(count_of(text.substr(0, slash)));
-  const std::uint64_t whole = TRY(count_of(text.substr(slash + 1)));
-  constexpr std::uint64_t most = 1'000'000'000;
-  if (whole == 0 || whole > most || part > whole)
-    return Error(Errc::invalid_argument, "expected a fraction from 0 to 1");
-  return Ratio{static_cast<std::uint32_t>(part), static_cast<std::uint32_t>(whole)};
-}
-
-// Parses a requirement such as "acknowledged=100", "read-share=9/10" or "every-partition-polled".
-Result<> require(std::string_view text, checkers::Requirements& required) {
-  const std::size_t equals = text.find('=');
-  const std::string_view name = text.substr(0, equals);
-  const std::string_view value =
-      equals == std::string_view::npos ? std::string_view() : text.substr(equals + 1);
-
-  if (name == "acknowledged") {
-    required.min_acknowledged = TRY(count_of(value));
-  } else if (name == "reads") {
-    required.min_records_read = TRY(count_of(value));
-  } else if (name == "faults") {
-    required.min_faults_overlapping = TRY(count_of(value));
-  } else if (name == "read-share") {
-    required.min_read_share = TRY(ratio_of(value));
-  } else if (name == "indefinite-share") {
-    required.max_indefinite_share = TRY(ratio_of(value));
-  } else if (text == "every-partition-polled") {
-    required.every_partition_polled = true;
-  } else if (text == "every-partition-read-to-end") {
-    required.every_partition_read_to_end = true;
-  } else {
-    constexpr std::string_view known[] = {"acknowledged=N",
-                                          "reads=N",
-                                          "faults=N",
-                                          "read-share=A/B",
-                                          "indefinite-share=A/B",
-                                          "every-partition-polled",
-                                          "every-partition-read-to-end"};
-    return Error(Errc::invalid_argument, fmt::format("there are {}", fmt::join(known, ", ")));
-  }
-  return {};
-}
-
-// Builds the part of the task that is the same for every file.
-Result<FileTask> common_task(const CheckOptions& options) {
-  FileTask task;
-  if (!options.format.empty()) {
-    task.format = formats::parse_format(options.format);
-    std::vector<std::string_view> names;
-    for (const formats::Format format : formats::all_formats()) names.push_back(to_string(format));
-    if (!task.format)
-      return Error(Errc::invalid_argument, fmt::format("--format {}: unknown{}", options.format,
-                                                       did_you_mean(options.format, names)));
-  }
-
-  task.workload = TRY(chosen_workload(options));
-  if (!options.consistency.empty()) {
-    const auto level = transactions::parse_consistency_level(options.consistency);
-    std::vector<std::string_view> names;
-    for (const transactions::ConsistencyLevel each : transactions::all_consistency_levels())
-      names.push_back(to_string(each));
-    if (!level)
-      return Error(Errc::invalid_argument,
-                   fmt::format("--consistency {}: unknown{}", options.consistency,
-                               did_you_mean(options.consistency, names)));
-    task.level = *level;
-  }
-
-  for (const std::string& text : options.required) {
-    const Result<> added = require(text, task.required);
-    if (!added)
-      return Error(Errc::invalid_argument,
-                   fmt::format("--require {}: {}", text, added.error().detail));
-  }
-
-  for (const std::string& name : options.tolerated) {
-    if (const std::string problem = checkers::misspelt(name); !problem.empty())
-      return Error(Errc::invalid_argument, fmt::format("--tolerate {}: {}", name, problem));
-  }
-  task.tolerated = options.tolerated;
-
-  task.initial = options.initial;
-  task.allows_commands = options.allows_commands;
-  for (const std::string& text : options.promised) {
-    const Result<> added = add_promise(text, task.promises);
-    if (!added)
-      return Error(Errc::invalid_argument,
-                   fmt::format("--guarantee {}: {}", text, added.error().detail));
-  }
-
-  task.timeout_ns = Duration(std::chrono::milliseconds(options.timeout_ms)).count();
-  task.picture = !options.dot.empty();
-  return task;
-}
 
 // Returns the jobs. A folder is expanded to its files, and a manifest to its entries.
 Result<std::vector<Job>> jobs_of(const CheckOptions& options, const FileTask& common) {
@@ -177,6 +52,7 @@ Result<std::vector<Job>> jobs_of(const CheckOptions& options, const FileTask& co
     for (const auto& entry : std::filesystem::directory_iterator(file, ignored)) {
       if (entry.is_regular_file(ignored)) inside.push_back(entry.path().string());
     }
+    if (inside.empty()) return Error(Errc::not_found, file + ": no history is in this folder");
     std::ranges::sort(inside);
     paths.insert(paths.end(), inside.begin(), inside.end());
   }
@@ -199,6 +75,14 @@ Result<std::vector<Job>> jobs_of(const CheckOptions& options, const FileTask& co
       expected.insert_or_assign(std::move(listed), std::move(entry));
     }
   }
+
+  const bool chooses_check = common.workload || common.is_level_given || common.initial ||
+                             !common.tolerated.empty() || !common.promises.texts.empty();
+  if (chooses_check && !expected.empty())
+    return Error(Errc::invalid_argument,
+                 fmt::format("{} states how its histories are checked, so the options that choose "
+                             "a checker or its rules would have no effect; pass the files alone",
+                             manifest_name));
 
   std::vector<Job> jobs;
   for (const std::string& path : paths) {
@@ -240,98 +124,158 @@ bool is_wrong(const Job& job) {
   return job.report.outcome != Outcome::valid;
 }
 
-// Checks each file in a separate process, because a check may crash. Returns whether every job got
-// a report.
-bool check_all(std::vector<Job>& jobs, unsigned processes) {
+// Checks each file in a separate process, because a check may crash. A job stays undone after an
+// interruption, or if no process can be started.
+void check_all(std::vector<Job>& jobs, unsigned processes, const Interruption& interruption) {
   jobs.front().task.show_progress = jobs.size() == 1;
   std::size_t done = 0;
   std::size_t wrong = 0;
   Progress progress(jobs.size(), "histories");
   const auto settle = [&](std::uint64_t index, FileReport report) {
+    // The signal may have reached the worker too, and ended its read.
+    const bool is_unread =
+        report.outcome == Outcome::bad_input || report.outcome == Outcome::crashed;
+    if (is_unread && interruption.requested()) return;
     Job& job = jobs[index];
     job.report = std::move(report);
+    job.is_done = true;
     ++done;
     wrong += is_wrong(job) ? 1 : 0;
   };
 
   const auto work = [&](std::uint64_t index) { return to_message(check_file(jobs[index].task)); };
-  const bool started = harness::run_in_workers(
+  harness::run_in_workers(
       {0, jobs.size() - 1}, processes, work,
       {.on_result = [&](std::uint64_t index,
                         const std::string& response) { settle(index, file_report_from(response)); },
        .on_crash =
            [&](std::uint64_t index, const std::string& how) {
-             FileReport report;
-             report.outcome = Outcome::crashed;
-             report.text = fmt::format("{}: its process was {}\n", jobs[index].task.name(), how);
-             report.json = reports::json_text(nlohmann::ordered_json{
-                 {"file", jobs[index].task.name()}, {"verdict", "crashed"}, {"reason", how}});
-             settle(index, std::move(report));
+             settle(index, crashed_check(jobs[index].task.name(), how));
            },
        .on_tick =
            [&] {
              if (jobs.size() > 1) progress.show(done, fmt::format(", {} not valid", wrong));
-           }});
-  return started && done == jobs.size();
-}
+           },
+       .enough = [&] { return interruption.requested(); }});
 
-// Bad input takes priority, because the user has to fix the input before any verdict is meaningful.
-ExitCode exit_code_of(const std::vector<Job>& jobs) {
-  const auto any = [&](Outcome outcome) {
-    return std::ranges::any_of(
-        jobs, [&](const Job& job) { return !job.expected && job.report.outcome == outcome; });
-  };
-  if (std::ranges::any_of(jobs,
-                          [](const Job& job) { return job.report.outcome == Outcome::crashed; }))
-    return ExitCode::internal;
-  if (any(Outcome::bad_input)) return ExitCode::usage;
-  if (any(Outcome::invalid)) return ExitCode::invalid;
-  if (std::ranges::any_of(jobs, [](const Job& job) { return job.expected && is_wrong(job); }))
-    return ExitCode::invalid;
-  return any(Outcome::unknown) ? ExitCode::no_verdict : ExitCode::ok;
-}
-
-void print_json(const std::vector<Job>& jobs) {
-  for (const Job& job : jobs) std::printf("%s\n", job.report.json.c_str());
-}
-
-// Prints the full report for a single file. For several files, prints one line per file, and the
-// full report for the first few files with a wrong result.
-void print_text(const std::vector<Job>& jobs) {
-  constexpr std::size_t reports_shown = 5;
-  std::size_t shown = 0;
-  std::size_t as_expected = 0;
-  for (const Job& job : jobs) {
-    const std::string problem = job.expected ? mismatch(*job.expected, job.report) : std::string();
-    as_expected += job.expected && problem.empty() ? 1 : 0;
-    if (job.expected) {
-      if (problem.empty()) continue;
-      std::printf("%s: %s\n", job.task.name().c_str(), problem.c_str());
-    }
-
-    const bool whole = jobs.size() == 1 || (is_wrong(job) && shown++ < reports_shown);
-    std::FILE* to =
-        job.report.outcome == Outcome::bad_input || job.report.outcome == Outcome::crashed ? stderr
-                                                                                           : stdout;
-    if (whole) {
-      std::fprintf(to, "%s\n", job.report.text.c_str());
-    } else {
-      std::printf("%s: %s\n", job.task.name().c_str(),
-                  outcome_text(job.report.outcome, job.report.impact).c_str());
-    }
+  for (Job& job : jobs) {
+    if (job.is_done) continue;
+    job.report = interruption.requested() ? out_of_reach(job.task.name(), "interrupted")
+                                          : crashed_check(job.task.name(), "not started");
+    job.is_done = !interruption.requested();
   }
-  if (jobs.size() == 1 && !jobs.front().expected) return;
+}
 
+reports::Part part_of_history(const Job& job) {
+  using reports::Part;
+  const FileReport& report = job.report;
+  const std::string name = job.task.name();
+  std::string found = outcome_text(report.outcome, report.impact);
+  if (!report.failures.empty()) found += fmt::format(": {}", fmt::join(report.failures, ", "));
+  if (!report.reason.empty()) found += ": " + report.reason;
+
+  if (report.outcome == Outcome::crashed)
+    return Part::not_passed(name, reports::Outcome::error, found);
+  if (job.expected) {
+    const std::string problem = mismatch(*job.expected, report);
+    if (!problem.empty()) return Part::not_passed(name, reports::Outcome::failed, problem);
+    return Part::done(name, 1 + job.expected->anomalies.size());
+  }
+  if (report.outcome == Outcome::bad_input)
+    return Part::not_passed(name, reports::Outcome::bad_input, found);
+  if (report.outcome == Outcome::invalid)
+    return Part::not_passed(name, reports::Outcome::failed, found);
+  if (report.outcome == Outcome::unknown)
+    return Part::not_passed(name, reports::Outcome::no_verdict, found);
+
+  Part valid = Part::done(name, report.successes);
+  if (report.impact.any()) valid.reason = found;
+  return valid;
+}
+
+std::string history_counts_text(const std::vector<Job>& jobs) {
   const auto count = [&](Outcome outcome) {
     return std::ranges::count_if(jobs,
                                  [&](const Job& job) { return job.report.outcome == outcome; });
   };
-  std::printf("%zu histories: %td valid, %td invalid, %td unknown, %td bad input\n", jobs.size(),
-              count(Outcome::valid), count(Outcome::invalid), count(Outcome::unknown),
-              count(Outcome::bad_input));
-  const auto expected =
-      std::ranges::count_if(jobs, [](const Job& job) { return job.expected.has_value(); });
-  if (expected > 0) std::printf("%zu of %td are as the manifest says\n", as_expected, expected);
+  const auto crashes = count(Outcome::crashed);
+  return fmt::format("{} histories: {} valid, {} invalid, {} unknown, {} bad input{}", jobs.size(),
+                     count(Outcome::valid), count(Outcome::invalid), count(Outcome::unknown),
+                     count(Outcome::bad_input),
+                     crashes > 0 ? fmt::format(", {} crashed", crashes) : "");
+}
+
+bool is_single_history(const std::vector<Job>& jobs) {
+  return jobs.size() == 1 && !jobs.front().expected;
+}
+
+std::string headline_of_histories(const std::vector<Job>& jobs) {
+  if (is_single_history(jobs)) return jobs.front().report.headline;
+  const auto is_listed = [](const Job& job) { return job.expected.has_value(); };
+  const auto is_as_listed = [](const Job& job) { return job.expected && !is_wrong(job); };
+  if (std::ranges::none_of(jobs, is_listed)) return history_counts_text(jobs);
+  return fmt::format("{} of {} are as the manifest says", std::ranges::count_if(jobs, is_as_listed),
+                     std::ranges::count_if(jobs, is_listed));
+}
+
+reports::Conclusion conclusion_of_histories(const std::vector<Job>& jobs) {
+  reports::Conclusion conclusion(jobs.size(), "histories");
+  for (const Job& job : jobs) {
+    if (!job.is_done) continue;
+    reports::Part part = part_of_history(job);
+    part.file = job.task.paths.front();
+    part.details = job.report.text();
+    if (!job.report.failures.empty()) part.rule = job.report.failures.front();
+    conclusion.add(std::move(part));
+    if (!job.report.unwritten_page.empty())
+      conclusion.record_output("--out", Error(Errc::io_error, job.report.unwritten_page));
+  }
+
+  if (std::ranges::all_of(jobs, &Job::is_done)) {
+    conclusion.set_headline(headline_of_histories(jobs));
+  } else {
+    conclusion.interrupt();
+  }
+  return conclusion;
+}
+
+void print_histories_json(const std::vector<Job>& jobs, const reports::Conclusion& conclusion) {
+  const nlohmann::ordered_json of_all = conclusion_json(conclusion);
+  for (const Job& job : jobs) {
+    nlohmann::ordered_json json = job.report.json;
+    json["conclusion"] = of_all;
+    fmt::print("{}\n", reports::json_text(json));
+  }
+}
+
+std::FILE* stream_for(const FileReport& report) {
+  const bool is_error = report.outcome == Outcome::bad_input || report.outcome == Outcome::crashed;
+  return is_error ? stderr : stdout;
+}
+
+// Prints the full report for a single file. For several files, prints one line per file, the full
+// report for the first few files with a wrong result, and then the headline.
+void print_histories(const std::vector<Job>& jobs, const reports::Conclusion& conclusion) {
+  if (is_single_history(jobs)) {
+    const FileReport& report = jobs.front().report;
+    return fmt::print(stream_for(report), "{}\n{}\n", conclusion.headline(), report.body);
+  }
+
+  constexpr std::size_t reports_shown = 5;
+  std::size_t shown = 0;
+  for (const Job& job : jobs) {
+    if (!job.is_done || (job.expected && !is_wrong(job))) continue;
+    const std::string name = printable(job.task.name());
+    if (job.expected) fmt::print("{}: {}\n", name, mismatch(*job.expected, job.report));
+    if (is_wrong(job) && shown++ < reports_shown) {
+      fmt::print(stream_for(job.report), "{}\n", job.report.text());
+    } else {
+      fmt::print("{}: {}\n", name, outcome_text(job.report.outcome, job.report.impact));
+    }
+  }
+  if (std::ranges::any_of(jobs, [](const Job& job) { return job.expected.has_value(); }))
+    fmt::print("{}\n", history_counts_text(jobs));
+  fmt::print("{}\n", conclusion.headline());
 }
 
 void assign_memory(const CheckOptions& options, std::vector<Job>& jobs) {
@@ -342,19 +286,16 @@ void assign_memory(const CheckOptions& options, std::vector<Job>& jobs) {
   for (Job& job : jobs) job.task.memory_bytes = bytes;
 }
 
-bool write_picture(const std::string& path, const std::vector<Job>& jobs) {
+Result<> write_picture(const std::string& path, const std::vector<Job>& jobs) {
   const auto sampled =
       std::ranges::find_if(jobs, [](const Job& job) { return !job.report.dot.empty(); });
   if (sampled == jobs.end()) {
     std::fprintf(stderr, "%s: not written, there is no finding with a graph to draw\n",
                  path.c_str());
-    return true;
+    return {};
   }
 
-  std::FILE* file = std::fopen(path.c_str(), "w");
-  if (file == nullptr) return false;
-  const bool written = std::fputs(sampled->report.dot.c_str(), file) >= 0;
-  return (std::fclose(file) == 0) && written;
+  return harness::save_text(path, sampled->report.dot);
 }
 
 // The page of a single history goes directly into the output folder. Several histories get one
@@ -374,33 +315,10 @@ Result<> assign_report_folders(const CheckOptions& options, std::vector<Job>& jo
   return {};
 }
 
-bool announce_reports(const std::string& folder, bool several) {
-  const Result<> indexed = several ? harness::write_index(folder) : Result<>();
+void announce_reports(const std::string& folder, bool several) {
   const std::string page = folder + (several ? "/index.html" : "/report.html");
   std::error_code ignored;
-  std::fflush(stdout);
-  if (!indexed) std::fprintf(stderr, "%s\n", indexed.error().detail.c_str());
-  if (indexed && std::filesystem::exists(page, ignored))
-    std::fprintf(stderr, "report: %s\n", page.c_str());
-  return static_cast<bool>(indexed);
-}
-
-std::vector<reports::TestCase> test_cases_of(const std::vector<Job>& jobs) {
-  using Status = reports::TestCase::Status;
-  std::vector<reports::TestCase> cases;
-  for (const Job& job : jobs) {
-    const FileReport& report = job.report;
-    const std::string found =
-        fmt::format("{}{}{}", outcome_text(report.outcome, report.impact),
-                    report.failures.empty() ? "" : ": ", fmt::join(report.failures, ", "));
-    const Status wrong =
-        job.expected || report.outcome == Outcome::invalid ? Status::failure : Status::error;
-    const Status right = report.impact.any() && !job.expected ? Status::affected : Status::passed;
-    cases.push_back({job.task.name(), job.task.paths.front(), is_wrong(job) ? wrong : right,
-                     report.failures.empty() ? found : report.failures.front(),
-                     job.expected ? mismatch(*job.expected, report) : found, report.text});
-  }
-  return cases;
+  if (std::filesystem::exists(page, ignored)) std::fprintf(stderr, "report: %s\n", page.c_str());
 }
 
 }  // namespace
@@ -418,7 +336,7 @@ ExitCode check(const CheckOptions& options) {
     return ExitCode::usage;
   }
 
-  if (!prepare_ci(options.ci)) return ExitCode::usage;
+  if (!prepare_conclusion(options.ci)) return ExitCode::usage;
   if (const Result<> placed =
           options.out.empty() ? Result<>() : assign_report_folders(options, *jobs);
       !placed) {
@@ -428,26 +346,22 @@ ExitCode check(const CheckOptions& options) {
 
   const auto began = std::chrono::steady_clock::now();
   assign_memory(options, *jobs);
-  if (!check_all(*jobs, options.jobs)) {
-    std::fprintf(stderr, "not all histories were checked: no worker process is available\n");
-    return ExitCode::internal;
-  }
+  const Interruption interruption;
+  check_all(*jobs, options.jobs, interruption);
 
-  if (options.json) {
-    print_json(*jobs);
-  } else {
-    print_text(*jobs);
-  }
-
-  if (!options.dot.empty() && !write_picture(options.dot, *jobs)) {
-    std::fprintf(stderr, "%s: cannot be written\n", options.dot.c_str());
-    return ExitCode::usage;
-  }
-  if (!options.out.empty() && !announce_reports(options.out, jobs->size() > 1))
-    return ExitCode::usage;
+  reports::Conclusion conclusion = conclusion_of_histories(*jobs);
+  if (!options.dot.empty()) conclusion.record_output("--dot", write_picture(options.dot, *jobs));
+  if (!options.out.empty() && jobs->size() > 1)
+    conclusion.record_output("--out", harness::write_index(options.out));
 
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-  return tell_ci(options.ci, "histories", test_cases_of(*jobs), took.count(), exit_code_of(*jobs));
+  const ExitCode code =
+      conclude(std::move(conclusion), options.ci, "histories", took.count(),
+               [&](const reports::Conclusion& final) {
+                 (options.json ? print_histories_json : print_histories)(*jobs, final);
+               });
+  if (!options.out.empty()) announce_reports(options.out, jobs->size() > 1);
+  return code;
 }
 
 }  // namespace faultline::cli

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <memory>
 #include <new>
 
@@ -39,6 +40,7 @@ constexpr std::uint64_t search_share = 2;
 // The number of events between two readings of the clock.
 constexpr std::uint32_t events_per_clock_check = 4096;
 constexpr std::uint64_t mebibyte = std::uint64_t{1} << 20;
+constexpr std::string_view only_writes = "no read returned a result, so the history proves nothing";
 
 // Makes allocations beyond `bytes` fail. Does nothing under a sanitizer, whose shadow memory is
 // larger than any limit.
@@ -78,6 +80,9 @@ class FileChecker {
                                       task_.timeout_ns / 1'000'000'000));
 
     outcome_.unmet = unmet(task_.required, outcome_.verdict.vacuity);
+    add_process_names();
+    if (outcome_.history && has_no_record(outcome_.verdict.vacuity))
+      doubt_ = "no record was acknowledged or read, so the history proves nothing";
     if (!anything_succeeded())
       doubt_ = "no read and no write succeeded, so the history proves nothing";
     if (outcome_.verdict.outcome == checkers::Verdict::Outcome::valid && outcome_.unmet.empty() &&
@@ -87,7 +92,9 @@ class FileChecker {
     }
 
     FileReport report = report_of(name_, outcome_, seconds());
-    if (!task_.out.empty()) TRY(write_check_html(task_, outcome_, report, std::move(transcript_)));
+    if (task_.out.empty()) return report;
+    const Result<> written = write_check_html(task_, outcome_, std::move(transcript_));
+    if (!written) report.unwritten_page = written.error().detail;
     return report;
   }
 
@@ -113,6 +120,22 @@ class FileChecker {
         });
   }
 
+  static bool has_no_record(const checkers::Vacuity& did) {
+    return did.acknowledged + did.sent_acks_0 + did.records_read == 0;
+  }
+
+  // The findings call a client by its number.
+  void add_process_names() {
+    constexpr std::size_t names_shown = 20;
+    std::vector<std::string> names;
+    for (const auto& [number, name] : process_names_) {
+      if (names.size() < names_shown) names.push_back(fmt::format("{} is {}", number, name));
+      outcome_.extra["processes"].push_back({number, name});
+    }
+    if (process_names_.size() > names_shown) names.emplace_back("and more (--json has all)");
+    if (!names.empty()) outcome_.said.push_back(reports::list_row("processes", names));
+  }
+
   bool tolerates(std::string_view anomaly) const {
     return std::ranges::find(task_.tolerated, anomaly) != task_.tolerated.end();
   }
@@ -135,7 +158,7 @@ class FileChecker {
           Errc::invalid_argument,
           fmt::format("{}: --initial {}: the history has no such key", name_, *task_.initial));
     if (initial.empty()) return {};
-    outcome_.said.push_back("starts with   " + initial.text());
+    outcome_.said.push_back({"starts with", initial.text()});
     outcome_.extra["initial"] = initial.text();
     return {};
   }
@@ -177,6 +200,8 @@ class FileChecker {
     formats::Event event;
     for (std::uint32_t count = 1; TRY(reader.next(event)); ++count) {
       TRY(converter.add(event, reader));
+      if (!event.process_name.empty())
+        process_names_.try_emplace(*event.process, event.process_name);
       if constexpr (std::is_same_v<Converter, checkers::HistoryFileReader>) {
         if (!reader.header().find("guarantees").contains("log"))
           transcript_.add_saved(event, reader);
@@ -247,7 +272,7 @@ class FileChecker {
     add_unasked(history, *promises, outcome_);
     if (!task_.promises.texts.empty())
       outcome_.said.push_back(
-          fmt::format("promised      {}", fmt::join(task_.promises.texts, "  ")));
+          {"promised", fmt::format("{}", fmt::join(task_.promises.texts, "  "))});
     outcome_.details = reports::findings_text(outcome_.verdict, &history);
     if (task_.picture && !outcome_.verdict.findings.empty()) {
       outcome_.dot = reports::spacetime_dot(history, outcome_.verdict.findings.front());
@@ -269,8 +294,9 @@ class FileChecker {
     outcome_.checker = fmt::format("model {}, linearizable", to_string(model));
     outcome_.verdict = to_verdict(result, tolerates(checkers::anomaly::not_linearizable));
     outcome_.verdict.vacuity = read.vacuity;
-    outcome_.said.push_back(fmt::format("decided by    {}", result.algorithm));
+    outcome_.said.push_back({"decided by", std::string(result.algorithm)});
     outcome_.extra["linearizability"] = reports::linearizability_json(result);
+    if (!has_observation(read)) doubt_ = only_writes;
     if (const std::vector<std::string> sets = formats::unread_sets(read); !sets.empty()) {
       doubt_ = fmt::format(
           "no read has looked at {}{} since elements were added, so it is unknown whether they are "
@@ -281,10 +307,10 @@ class FileChecker {
     if (result.outcome == checkers::Verdict::Outcome::valid) return {};
 
     if (result.witness.size() == 1 && has_initial_values(model) && read.initial.empty())
-      outcome_.said.emplace_back("starts with   nothing; --initial VALUE changes that");
+      outcome_.said.push_back({"starts with", "nothing; --initial VALUE changes that"});
     if (model == formats::Model::queue && !outcome_.guessed.empty())
-      outcome_.said.emplace_back(
-          "order         first in, first out; --model total-queue or unordered-queue allows any");
+      outcome_.said.push_back(
+          {"order", "first in, first out; --model total-queue or unordered-queue allows any"});
     outcome_.details = reports::findings_text(outcome_.verdict, nullptr) + witness_text(result);
     if (task_.picture) outcome_.dot = reports::lanes_dot(result);
     return {};
@@ -296,7 +322,7 @@ class FileChecker {
     TRY(feed(converter, input));
     if (timed_out_) return {};
     if (!converter.initial().empty())
-      outcome_.said.push_back("starts with   " + converter.initial().text());
+      outcome_.said.push_back({"starts with", converter.initial().text()});
     outcome_.checker = to_string(checker);
     add_messaging_report(messaging::check(checker, std::move(converter).take(), task_.tolerated),
                          outcome_);
@@ -313,6 +339,7 @@ class FileChecker {
       return Error(Errc::too_large,
                    name_ + ": more than 4 billion events, keys or values are too many");
     TRY(report_initial_values(read.initial, read.history.keys));
+    if (read.reads == 0) doubt_ = only_writes;
 
     transactions::TransactionOptions options;
     options.tolerated = task_.tolerated;
@@ -335,7 +362,7 @@ class FileChecker {
       std::string levels;
       for (const transactions::ConsistencyLevel level : result.ruled_out)
         levels += fmt::format("{}{}", levels.empty() ? "" : ", ", to_string(level));
-      outcome_.said.push_back("rules out     " + levels + ", and all stronger levels");
+      outcome_.said.push_back({"rules out", levels + ", and all stronger levels"});
       outcome_.extra["ruled_out"] = levels;
     }
 
@@ -355,6 +382,7 @@ class FileChecker {
   const std::chrono::steady_clock::time_point started_;
   CheckOutcome outcome_;
   Transcript transcript_;
+  std::map<std::int32_t, std::string> process_names_;
   // If not empty, the reason why the verdict is `unknown` even without a finding.
   std::string doubt_;
   bool timed_out_ = false;

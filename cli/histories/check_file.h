@@ -2,7 +2,7 @@
 #pragma once
 
 #include <cstdint>
-#include <nlohmann/json_fwd.hpp>
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,6 +21,7 @@ struct FileTask {
   std::optional<formats::Format> format;
   std::optional<formats::Workload> workload;
   transactions::ConsistencyLevel level = transactions::ConsistencyLevel::strict_serializable;
+  bool is_level_given = false;
   std::vector<std::string> tolerated;
   std::optional<std::string> initial;
   GivenPromises promises;
@@ -42,14 +43,22 @@ struct FileTask {
 
 /// The result of checking a file. A worker sends it to its parent as JSON.
 struct FileReport {
-  enum class Outcome : std::uint8_t { valid, invalid, unknown, bad_input, crashed };
+  enum class Outcome : std::uint8_t { crashed, bad_input, invalid, unknown, valid };
 
-  Outcome outcome = Outcome::valid;
+  Outcome outcome = Outcome::crashed;
   std::vector<std::string> failures;  // The names of the anomalies that make the history invalid.
-  std::string text;                   // The report for a terminal.
-  std::string json;                   // The report as one JSON object.
+  std::string reason;                 // Why it is not valid, if no anomaly is the cause.
+  std::uint64_t successes = 0;        // The successful operations that were checked.
   checkers::Impact impact;
+  std::string unwritten_page;  // Why the requested page could not be written.
+
+  // These are for output only.
+  std::string headline;  // The first line of the report for a terminal.
+  std::string body;      // Its other lines.
+  nlohmann::ordered_json json;
   std::string dot;  // The graph of the first finding, if it was requested.
+
+  std::string text() const { return headline + "\n" + body; }
 };
 
 /// Returns "valid", "invalid", "unknown", "bad input" or "crashed".

@@ -12,4 +12,8 @@ namespace faultline::cli {
 /// and explains where it applies.
 Result<> check_fit(const FileTask& task, const formats::Workload& workload);
 
+/// Errors: invalid_argument, if `task` has an option that only a log or only transactions over
+/// several keys take, and the history is none.
+Result<> check_options_of_kinds(const FileTask& task, bool is_log, bool has_transactions);
+
 }  // namespace faultline::cli

@@ -155,7 +155,7 @@ reports::Diagram Transcript::diagram(std::span<const std::uint32_t> witness) && 
 }
 
 Result<> write_check_html(const FileTask& task, const CheckOutcome& check_outcome,
-                          const FileReport& report, Transcript transcript) {
+                          Transcript transcript) {
   const checkers::Verdict& verdict = check_outcome.verdict;
   const bool broken = !verdict.findings.empty() && verdict.findings.front().failure;
   const checkers::Finding finding = broken ? verdict.findings.front() : checkers::Finding();
@@ -165,18 +165,17 @@ Result<> write_check_html(const FileTask& task, const CheckOutcome& check_outcom
   diagram.cycle = finding.cycle;
   diagram.plots_waits = diagram.cycle.empty() && diagram.group.name.empty();
 
-  reports::Summary summary{
-      .name = task.name(),
-      .verdict = std::string(to_string(report.outcome)),
-      .headline = "The history meets every guarantee that was checked",
-      .details = check_outcome.details,
-      .findings = nlohmann::ordered_json::parse(report.json).at("findings").dump(),
-      .settings = {check_outcome.checker},
-      .command = task.command,
-      .covered = reports::facts_in(report.text.substr(0, report.text.find("\n  took ")))};
+  reports::Summary summary{.name = task.name(),
+                           .verdict = std::string(to_string(outcome_of(check_outcome))),
+                           .headline = "The history meets every guarantee that was checked",
+                           .details = check_outcome.details,
+                           .findings = findings_json_text(check_outcome),
+                           .settings = {check_outcome.checker},
+                           .command = task.command,
+                           .covered = reports::facts_of(check_rows(check_outcome))};
   if (!check_outcome.unmet.empty())
     summary.headline = "Not enough was tested: " + check_outcome.unmet.front();
-  if (report.outcome == FileReport::Outcome::unknown)
+  if (verdict.outcome == checkers::Verdict::Outcome::unknown)
     summary.headline = "There is no verdict: " + verdict.reason;
   if (broken)
     set_finding(summary, finding, check_outcome.history ? &*check_outcome.history : nullptr);

@@ -50,6 +50,6 @@ reports::Diagram diagram_of_log(const checkers::LogHistory& history,
 /// Writes report.html into task.out. `transcript` is used if the history is not a log. Errors:
 /// io_error.
 Result<> write_check_html(const FileTask& task, const CheckOutcome& check_outcome,
-                          const FileReport& report, Transcript transcript);
+                          Transcript transcript);
 
 }  // namespace faultline::cli

@@ -3,9 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 
-#include "reports/impact_json.h"
+#include "reports/finding.h"
 #include "reports/json.h"
+#include "reports/json_fields.h"
 #include "reports/json_text.h"
 #include "reports/text.h"
 
@@ -20,61 +22,80 @@ std::string share(std::uint64_t part, std::uint64_t whole) {
                     : fmt::format("{}.{} %", part * 100 / whole, part * 1000 / whole % 10);
 }
 
-// Does the same as reports::vacuity_text for a history that is not about a log.
-std::string tested_text(const checkers::Vacuity& did) {
-  std::string text = fmt::format(
-      "  operations    {} ({} that write, {} that only read): {} ok, {} failed, {} indefinite "
-      "({})\n",
-      did.operations, did.sends, did.polls, did.ok, did.failed, did.indefinite,
-      share(did.indefinite, did.operations));
-  text += fmt::format("  acknowledged  {} writes; {} reads returned a result\n", did.acknowledged,
-                      did.ok_polls);
-  text += fmt::format("  objects       {}\n", did.partitions);
-  text += fmt::format("  faults        {}, {} of them during an operation\n", did.faults,
-                      did.faults_overlapping);
+// Does the same as reports::vacuity_rows for a history that is not about a log.
+std::vector<reports::Row> tested_rows(const CheckOutcome& check_outcome) {
+  const checkers::Vacuity& did = check_outcome.verdict.vacuity;
+  if (check_outcome.history) return reports::vacuity_rows(did, check_outcome.verdict.impact);
+  return {
+      {"operations",
+       fmt::format("{} ({} that write, {} that only read): {} ok, {} failed, {} indefinite ({})",
+                   did.operations, did.sends, did.polls, did.ok, did.failed, did.indefinite,
+                   share(did.indefinite, did.operations))},
+      {"acknowledged",
+       fmt::format("{} writes; {} reads returned a result", did.acknowledged, did.ok_polls)},
+      {"objects", std::to_string(did.partitions)},
+      {"faults",
+       fmt::format("{}, {} of them during an operation", did.faults, did.faults_overlapping)}};
+}
+
+std::vector<reports::Row> verdict_rows(const CheckOutcome& check_outcome) {
+  const checkers::Verdict& verdict = check_outcome.verdict;
+  const std::string guessed =
+      check_outcome.guessed.empty()
+          ? ""
+          : fmt::format(" (detected from the file: {})", check_outcome.guessed);
+  std::vector<reports::Row> rows{
+      {"checked as",
+       fmt::format("{}, format {}{}", check_outcome.checker, check_outcome.format, guessed)}};
+  rows.insert(rows.end(), check_outcome.said.begin(), check_outcome.said.end());
+  if (verdict.outcome == checkers::Verdict::Outcome::unknown)
+    rows.push_back({"unknown", verdict.reason});
+
+  std::vector<std::string> counts;
+  for (const checkers::AnomalyCount& entry : verdict.counts)
+    counts.push_back(
+        fmt::format("{} {}{}", entry.anomaly, entry.count, entry.failure ? "" : " (allowed)"));
+  if (counts.empty()) counts.emplace_back("nothing");
+  rows.push_back(reports::list_row("found", counts));
+  return rows;
+}
+
+std::vector<reports::Row> unchecked_rows(const CheckOutcome& check_outcome) {
+  std::vector<reports::Row> rows;
+  for (const std::string& what : check_outcome.not_checked) rows.push_back({"not checked", what});
+  return rows;
+}
+
+std::string unwrapped_text(const std::vector<reports::Row>& rows) {
+  std::string text;
+  for (const reports::Row& row : rows) text += fmt::format("  {:<14}{}\n", row.label, row.text);
   return text;
 }
 
-Outcome outcome_of(const CheckOutcome& check_outcome) {
-  using Verdict = checkers::Verdict;
-  if (check_outcome.verdict.outcome == Verdict::Outcome::invalid) return Outcome::invalid;
-  if (check_outcome.verdict.outcome == Verdict::Outcome::unknown) return Outcome::unknown;
-  return check_outcome.unmet.empty() ? Outcome::valid : Outcome::invalid;
+// A history could move the cursor with its texts, and hide the command of a property.
+std::string without_controls(std::string text) {
+  std::ranges::replace_if(
+      text, [](unsigned char byte) { return (byte < ' ' && byte != '\n') || byte == 0x7f; }, '?');
+  return text;
 }
 
-std::string prose_of(const std::string& path, const CheckOutcome& check_outcome, double seconds) {
+std::string headline_of_check(const std::string& path, const CheckOutcome& check_outcome) {
   const checkers::Verdict& verdict = check_outcome.verdict;
   std::string text =
       fmt::format("{}: {}", path, outcome_text(outcome_of(check_outcome), verdict.impact));
   // An allowed loss is not the reason for the verdict.
-  const auto failure = std::ranges::find_if(verdict.counts, &checkers::AnomalyCount::failure);
-  const auto is_failed_loss = [](const auto& one) {
-    return one.failure && checkers::is_loss(one.anomaly);
-  };
-  if (verdict.impact.any() && failure != verdict.counts.end() &&
-      std::ranges::none_of(verdict.counts, is_failed_loss))
-    text += "; " + failure->anomaly;
-  text += "\n";
-  text +=
-      fmt::format("  checked as    {}, format {}{}\n", check_outcome.checker, check_outcome.format,
-                  check_outcome.guessed.empty()
-                      ? ""
-                      : fmt::format(" (detected from the file: {})", check_outcome.guessed));
-  for (const std::string& line : check_outcome.said) text += fmt::format("  {}\n", line);
-  if (verdict.outcome == checkers::Verdict::Outcome::unknown)
-    text += fmt::format("  unknown       {}\n", verdict.reason);
+  const std::vector<std::string> failures = failures_of(verdict);
+  if (verdict.impact.any() && !failures.empty() &&
+      std::ranges::none_of(failures, checkers::is_loss))
+    text += "; " + failures.front();
+  return text;
+}
 
-  std::string counts;
-  for (const checkers::AnomalyCount& entry : verdict.counts) {
-    counts += fmt::format("{}{} {}{}", counts.empty() ? "" : ", ", entry.anomaly, entry.count,
-                          entry.failure ? "" : " (allowed)");
-  }
-  text += fmt::format("  found         {}\n", counts.empty() ? "nothing" : counts);
-
-  text += check_outcome.history ? reports::vacuity_text(verdict.vacuity, verdict.impact)
-                                : tested_text(verdict.vacuity);
-  for (const std::string& what : check_outcome.not_checked)
-    text += fmt::format("  not checked   {}\n", what);
+std::string prose_of(const CheckOutcome& check_outcome, double seconds) {
+  const std::vector<reports::Row> tested = tested_rows(check_outcome);
+  std::string text = unwrapped_text(verdict_rows(check_outcome));
+  text += check_outcome.history ? reports::rows_text(tested) : unwrapped_text(tested);
+  text += unwrapped_text(unchecked_rows(check_outcome));
   text += fmt::format("  took          {:.3f} s\n", seconds);
   for (const std::string& line : check_outcome.unmet)
     text += fmt::format("  not enough was tested: {}\n", line);
@@ -82,7 +103,46 @@ std::string prose_of(const std::string& path, const CheckOutcome& check_outcome,
   return text;
 }
 
+FileReport unchecked_file(const std::string& path, Outcome outcome, const std::string& reason,
+                          const std::string& headline) {
+  FileReport report;
+  report.outcome = outcome;
+  report.reason = reason;
+  report.headline = without_controls(headline);
+  report.json = {{"file", path}, {"verdict", to_string(outcome)}, {"reason", reason}};
+  return report;
+}
+
 }  // namespace
+
+static void list_fields(const JsonFields& field, FileReport& it) {
+  field("outcome", it.outcome)("failures", it.failures)("reason", it.reason);
+  field("successes", it.successes)("impact", it.impact)("unwritten_page", it.unwritten_page);
+  field("headline", it.headline)("body", it.body)("json", it.json)("dot", it.dot);
+}
+
+FileReport::Outcome outcome_of(const CheckOutcome& check_outcome) {
+  using Verdict = checkers::Verdict;
+  if (check_outcome.verdict.outcome == Verdict::Outcome::invalid) return Outcome::invalid;
+  if (check_outcome.verdict.outcome == Verdict::Outcome::unknown) return Outcome::unknown;
+  return check_outcome.unmet.empty() ? Outcome::valid : Outcome::invalid;
+}
+
+std::vector<std::string> failures_of(const checkers::Verdict& verdict) {
+  std::vector<std::string> names;
+  for (const checkers::AnomalyCount& entry : verdict.counts) {
+    if (entry.failure) names.push_back(entry.anomaly);
+  }
+  return names;
+}
+
+std::vector<reports::Row> check_rows(const CheckOutcome& check_outcome) {
+  std::vector<reports::Row> rows = verdict_rows(check_outcome);
+  std::ranges::move(tested_rows(check_outcome), std::back_inserter(rows));
+  std::ranges::move(unchecked_rows(check_outcome), std::back_inserter(rows));
+  for (reports::Row& row : rows) row.text = without_controls(std::move(row.text));
+  return rows;
+}
 
 std::string_view to_string(Outcome outcome) {
   switch (outcome) {
@@ -106,8 +166,7 @@ void add_messaging_report(messaging::Report report, CheckOutcome& check_outcome)
     counts.push_back(fmt::format("{} {}", each.name, each.count));
     check_outcome.extra["counts"][std::string(each.name)] = each.count;
   }
-  if (!counts.empty())
-    check_outcome.said.push_back(fmt::format("counted       {}", fmt::join(counts, ", ")));
+  if (!counts.empty()) check_outcome.said.push_back(reports::list_row("counted", counts));
 
   for (const messaging::Latencies& latencies : report.latencies) {
     std::vector<std::string> quantiles;
@@ -117,8 +176,8 @@ void add_messaging_report(messaging::Report report, CheckOutcome& check_outcome)
       check_outcome.extra["latencies_ns"][std::string(latencies.name)][quantile] =
           latencies.quantiles[i].count();
     }
-    check_outcome.said.push_back(fmt::format("{:<14}{}", fmt::format("{} after", latencies.name),
-                                             fmt::join(quantiles, ", ")));
+    check_outcome.said.push_back(
+        reports::list_row(fmt::format("{} after", latencies.name), quantiles));
   }
 
   check_outcome.extra["impact"] = report.verdict.impact;
@@ -133,71 +192,66 @@ void add_unasked(const checkers::LogHistory& history, const checkers::LogPromise
         fmt::format("{}; --guarantee adds them", fmt::join(names, ", ")));
 }
 
-FileReport report_of(const std::string& path, const CheckOutcome& check_outcome, double seconds) {
-  FileReport report;
-  report.outcome = outcome_of(check_outcome);
-  for (const checkers::AnomalyCount& entry : check_outcome.verdict.counts) {
-    if (entry.failure) report.failures.push_back(entry.anomaly);
-  }
-  report.text = prose_of(path, check_outcome, seconds);
-  // A history could move the cursor with its texts, and hide the command of a property.
-  std::ranges::replace_if(
-      report.text, [](unsigned char byte) { return (byte < ' ' && byte != '\n') || byte == 0x7f; },
-      '?');
-  report.dot = check_outcome.dot;
-  report.impact = check_outcome.verdict.impact;
-
+ordered_json check_json(const std::string& path, const CheckOutcome& check_outcome) {
   ordered_json json{
       {"file", path}, {"format", check_outcome.format}, {"checker", check_outcome.checker}};
   if (!check_outcome.guessed.empty()) json["guessed_from"] = check_outcome.guessed;
   json.update(reports::verdict_json(check_outcome.verdict,
                                     check_outcome.history ? &*check_outcome.history : nullptr));
-  json["verdict"] = to_string(report.outcome);
-  if (check_outcome.history) json["impact"] = report.impact;
+  json["verdict"] = to_string(outcome_of(check_outcome));
+  if (check_outcome.history) json["impact"] = check_outcome.verdict.impact;
   if (!check_outcome.unmet.empty()) json["unmet"] = check_outcome.unmet;
   json["not_checked"] = check_outcome.not_checked;
   json.update(check_outcome.extra);
-  report.json = reports::json_text(json);
+  return json;
+}
+
+std::string findings_json_text(const CheckOutcome& check_outcome) {
+  ordered_json findings = ordered_json::array();
+  for (const checkers::Finding& finding : check_outcome.verdict.findings)
+    findings.push_back(
+        reports::finding_json(finding, check_outcome.history ? &*check_outcome.history : nullptr));
+  return reports::json_text(findings);
+}
+
+FileReport report_of(const std::string& path, const CheckOutcome& check_outcome, double seconds) {
+  const checkers::Verdict& verdict = check_outcome.verdict;
+  FileReport report;
+  report.outcome = outcome_of(check_outcome);
+  report.failures = failures_of(verdict);
+  if (report.outcome == Outcome::unknown) {
+    report.reason = verdict.reason;
+  } else if (report.failures.empty() && !check_outcome.unmet.empty()) {
+    report.reason = "not enough was tested: " + check_outcome.unmet.front();
+  }
+  report.successes = verdict.vacuity.ok;
+  report.impact = verdict.impact;
+
+  report.headline = without_controls(headline_of_check(path, check_outcome));
+  report.body = without_controls(prose_of(check_outcome, seconds));
+  report.json = check_json(path, check_outcome);
+  report.dot = check_outcome.dot;
   return report;
 }
 
 FileReport bad_input(const std::string& path, const std::string& problem) {
-  FileReport report;
-  report.outcome = Outcome::bad_input;
-  report.text = problem + "\n";
-  report.json = reports::json_text(
-      ordered_json{{"file", path}, {"verdict", "bad input"}, {"reason", problem}});
-  return report;
+  return unchecked_file(path, Outcome::bad_input, problem, problem);
 }
 
 FileReport out_of_reach(const std::string& path, const std::string& reason) {
-  FileReport report;
-  report.outcome = Outcome::unknown;
-  report.text = fmt::format("{}: unknown\n  unknown       {}\n", path, reason);
-  report.json =
-      reports::json_text(ordered_json{{"file", path}, {"verdict", "unknown"}, {"reason", reason}});
+  FileReport report = unchecked_file(path, Outcome::unknown, reason, path + ": unknown");
+  report.body = unwrapped_text({{"unknown", reason}});
   return report;
 }
 
-std::string to_message(const FileReport& report) {
-  return reports::json_text(ordered_json{{"outcome", static_cast<int>(report.outcome)},
-                                         {"failures", report.failures},
-                                         {"text", report.text},
-                                         {"json", report.json},
-                                         {"impact", report.impact},
-                                         {"dot", report.dot}});
+FileReport crashed_check(const std::string& path, const std::string& how) {
+  return unchecked_file(path, Outcome::crashed, how, path + ": its process was " + how);
 }
+
+std::string to_message(const FileReport& report) { return to_json_line(report); }
 
 FileReport file_report_from(const std::string& message) {
-  const ordered_json json = ordered_json::parse(message);
-  FileReport report;
-  report.outcome = static_cast<Outcome>(json.at("outcome").get<int>());
-  json.at("failures").get_to(report.failures);
-  json.at("text").get_to(report.text);
-  json.at("json").get_to(report.json);
-  json.at("impact").get_to(report.impact);
-  json.at("dot").get_to(report.dot);
-  return report;
+  return from_json_line<FileReport>(message);
 }
 
 }  // namespace faultline::cli

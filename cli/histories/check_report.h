@@ -10,6 +10,7 @@
 #include "checkers/messaging/check.h"
 #include "checkers/verdict.h"
 #include "cli/histories/check_file.h"
+#include "reports/row.h"
 
 namespace faultline::cli {
 
@@ -24,7 +25,7 @@ struct CheckOutcome {
   std::optional<checkers::LogHistory> history;
   std::string details;  // The findings in prose, with their witnesses.
   /// Additional lines for the report's header, such as the algorithm and what was ruled out.
-  std::vector<std::string> said;
+  std::vector<reports::Row> said;
   std::vector<std::string> not_checked;  // What the verdict says nothing about.
   std::vector<std::string> unmet;
   nlohmann::ordered_json extra = nlohmann::ordered_json::object();
@@ -38,6 +39,15 @@ void add_messaging_report(messaging::Report report, CheckOutcome& check_outcome)
 void add_unasked(const checkers::LogHistory& history, const checkers::LogPromises& promises,
                  CheckOutcome& check_outcome);
 
+FileReport::Outcome outcome_of(const CheckOutcome& check_outcome);
+/// Returns the names of the anomalies that make the history invalid.
+std::vector<std::string> failures_of(const checkers::Verdict& verdict);
+/// Returns the rows that say how the history was checked, what was found and what it has tested.
+std::vector<reports::Row> check_rows(const CheckOutcome& check_outcome);
+nlohmann::ordered_json check_json(const std::string& path, const CheckOutcome& check_outcome);
+/// Returns the JSON of the findings, as a page has it.
+std::string findings_json_text(const CheckOutcome& check_outcome);
+
 /// Builds the report for the file `path`. `seconds` is the duration of the check.
 FileReport report_of(const std::string& path, const CheckOutcome& check_outcome, double seconds);
 
@@ -45,5 +55,7 @@ FileReport report_of(const std::string& path, const CheckOutcome& check_outcome,
 FileReport bad_input(const std::string& path, const std::string& problem);
 /// Returns the report of a file that could not be checked within its limits.
 FileReport out_of_reach(const std::string& path, const std::string& reason);
+/// Returns the report of a file whose process has ended without a result.
+FileReport crashed_check(const std::string& path, const std::string& how);
 
 }  // namespace faultline::cli

@@ -8,6 +8,7 @@
 
 #include "base/stable_sort.h"
 #include "checkers/finding_list.h"
+#include "cli/histories/check_fit.h"
 #include "cli/testing/consent.h"
 #include "harness/run/property_commands.h"
 #include "harness/system.h"
@@ -55,7 +56,7 @@ void check_saved_properties(const checkers::HistoryFile& file, bool is_allowed,
   }
 
   if (ran.checks > 0)
-    outcome.said.push_back(fmt::format("properties    {} checked by a command", ran.checks));
+    outcome.said.push_back({"properties", fmt::format("{} checked by a command", ran.checks)});
   if (found.has_failure()) outcome.verdict.outcome = Verdict::Outcome::invalid;
   std::move(found).into(outcome.verdict);
   stable_sort_by(outcome.verdict.findings,
@@ -69,7 +70,7 @@ void describe_log(const checkers::HistoryFile& file, CheckOutcome& outcome) {
   for (const auto& [partition, reason] : verdict.linearizability.gaps) gaps.push_back(reason);
   const reports::Row row = reports::linearizability_row(verdict.linearizability.operations,
                                                         verdict.counts, gaps, verdict.impact);
-  outcome.said.push_back(fmt::format("{:<14}{}", row.label, row.text));
+  outcome.said.push_back(row);
 }
 
 // The operations on objects consist of requests, so only the requests are counted.
@@ -96,8 +97,8 @@ void describe_sessions(const coordination::History& history, CheckOutcome& outco
   did.sends += did.acknowledged;
   did.partitions = znodes.size();
   outcome.said.push_back(
-      fmt::format("sessions      {}, with {} watch events and {} writes under a lock",
-                  history.sessions.size(), events, history.guarded_writes.size()));
+      {"sessions", fmt::format("{}, with {} watch events and {} writes under a lock",
+                               history.sessions.size(), events, history.guarded_writes.size())});
   if (!history.has_true_clocks)
     outcome.not_checked.emplace_back("early expiry, because a server's clock was wrong");
 }
@@ -109,9 +110,7 @@ Result<> check_saved_history(checkers::HistoryFile file, const FileTask& task,
   checkers::Guarantees& guarantees = file.guarantees;
   if (task.initial)
     return Error(Errc::invalid_argument, "--initial: this history states its own initial values");
-  if (!guarantees.log && !task.promises.texts.empty())
-    return Error(Errc::invalid_argument,
-                 "--guarantee applies to logs, and this history is not a log");
+  TRY(check_options_of_kinds(task, guarantees.log.has_value(), /*has_transactions=*/false));
   if (guarantees.log) {
     if (const Result<> added = add_guarantees(task.promises.texts, file.log, guarantees); !added)
       return Error(added.error().code, "--guarantee " + added.error().detail);
@@ -139,9 +138,10 @@ Result<> check_saved_history(checkers::HistoryFile file, const FileTask& task,
   if (!file.log.shares.groups.empty()) {
     parts.emplace_back("share groups");
     const checkers::ShareTotals& did = outcome.verdict.shares;
-    outcome.said.push_back(fmt::format(
-        "share groups  {} records: {} accepted, {} rejected, {} in doubt, {} out of attempts",
-        did.records, did.accepted, did.rejected, did.in_doubt, did.exhausted));
+    outcome.said.push_back(
+        {"share groups",
+         fmt::format("{} records: {} accepted, {} rejected, {} in doubt, {} out of attempts",
+                     did.records, did.accepted, did.rejected, did.in_doubt, did.exhausted)});
   }
   if (file.sessions) {
     parts.emplace_back("sessions");

@@ -69,24 +69,6 @@ Facts facts_of(const std::vector<Row>& rows) {
   return facts;
 }
 
-Facts facts_in(std::string_view text) {
-  const auto trimmed = [](std::string_view part) {
-    return part.substr(std::min(part.size(), part.find_first_not_of(' ')));
-  };
-  Facts facts;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view line = trimmed(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-    if (const std::size_t gap = line.find("  "); gap != std::string_view::npos) {
-      facts.emplace_back(line.substr(0, gap), trimmed(line.substr(gap)));
-    } else if (!facts.empty()) {
-      facts.back().second += " " + std::string(line);
-    }
-  }
-  return facts;
-}
-
 std::string head_text(const Summary& summary, std::string_view prefix) {
   std::string text;
   const auto row = [&](std::string_view name, std::string value) {

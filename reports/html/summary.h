@@ -79,8 +79,6 @@ void set_count(Summary& summary, const std::vector<checkers::AnomalyCount>& coun
 void set_impact(Summary& summary, const checkers::Impact& impact,
                 const std::optional<checkers::Impact>& as_found = {});
 
-/// Parses lines in which two or more spaces separate a name from its value, as in vacuity_text().
-Facts facts_in(std::string_view text);
 Facts facts_of(const std::vector<Row>& rows);
 
 std::string summary_json(const Summary& summary);

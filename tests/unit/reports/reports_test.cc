@@ -58,7 +58,7 @@ TEST_CASE("reports: the text lists each finding with its witness, and describes 
         "        kafka; Kafka documentation, acks)\n"
         "      op 0, writer: send t-0@0=writer#0: ok, 0.001000 s to 0.002000 s\n"
         "      op 2, reader: poll t-0@1=writer#1: ok, 0.020000 s to 0.021000 s\n");
-  CHECK(vacuity_text(verdict.vacuity, {}) ==
+  CHECK(rows_text(vacuity_rows(verdict.vacuity, {})) ==
         "  operations    5 (2 sends, 3 polls): 4 ok, 0 failed, 1 indefinite (20.0 %)\n"
         "  acknowledged  2 records, 1 of them read (50.0 %)\n"
         "  read          1 records in 2 polls\n"
