@@ -37,7 +37,8 @@ class DrillRunner {
     const harness::verify::Achieved& sends = recording_.achieved();
     drill_.sends = sends.acknowledged + sends.failed + sends.waiting;
     verification_.end_load();
-    step([this] { finish(); });
+    drill_.was_given_up = !step([this] { finish(); });
+    if (drill_.fault) drill_.disturbances = disturbances() - disturbances_before_fault_;
     drill_.left = verification_.made();
     if (!options_.keep) step([this] { drill_.left = verification_.remove(); });
 
@@ -86,13 +87,20 @@ class DrillRunner {
   }
 
   bool give_up(const std::string& reason) {
-    drill_.not_started = step_->cancelled() ? "interrupted before the load began" : reason;
+    drill_.not_started =
+        step_->cancelled() ? "the drill was stopped before the load began" : reason;
     static_cast<void>(session_.fail(*drill_.not_started));
     return false;
   }
 
-  std::string advice_on(const std::string& error) const {
-    if (error.find("AUTHORIZATION_FAILED") == std::string::npos) return "";
+  std::uint64_t disturbances() {
+    std::uint64_t sum = recording_.partition_changes + recording_.achieved().failed;
+    for (const auto& [kind, count] : recording_.errors) sum += count;
+    return sum;
+  }
+
+  std::string advice_on_rights(bool lacks_right) const {
+    if (!lacks_right) return "";
     return fmt::format(
         "; the user needs rights on names that begin with '{}' (--prefix; "
         "docs/broker/verify.md#rights)",
@@ -105,15 +113,15 @@ class DrillRunner {
     drill_.brokers = *brokers;
 
     if (const client::ClientResult<> created = verification_.create_topics(); !created) {
-      const std::string error = to_string(created.error());
-      return give_up("cannot create a topic: " + error + advice_on(error));
+      return give_up("cannot create a topic: " + to_string(created.error()) +
+                     advice_on_rights(harness::verify::is_lack_of_right(created.error().code)));
     }
     say(fmt::format("made the topic {} on {} broker{}", verification_.plan().name, *brokers,
                     *brokers == 1 ? "" : "s"));
 
     if (const Result<> started = verification_.start(); !started)
       return give_up("the load cannot start: " + started.error().detail +
-                     advice_on(started.error().detail));
+                     advice_on_rights(recording_.lacks_right));
     folder_.begin();                   // A drill that cannot start leaves the earlier one's files.
     progress_.emplace(counted_sends);  // The rate is measured from this point.
     say("all clients are running; Ctrl-C ends the load");
@@ -143,6 +151,7 @@ class DrillRunner {
       if (!options_.fault.empty() && !drill_.fault &&
           recording_.now() >= Time(Duration(options_.margin_ns))) {
         say("the fault command starts; its output goes to " + options_.fault_log());
+        disturbances_before_fault_ = disturbances();
         drill_.fault.emplace(options_.fault, verification_.plan().name, options_.fault_log(),
                              recording_.now());
       }
@@ -202,6 +211,7 @@ class DrillRunner {
   std::optional<Progress> progress_;  // This optional always has a value.
   Drill drill_;
   std::size_t changes_told_ = 0;
+  std::uint64_t disturbances_before_fault_ = 0;
   TaskGroup* step_ = nullptr;  // The step in progress.
   TaskGroup signals_;
 };

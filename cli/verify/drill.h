@@ -38,6 +38,9 @@ struct Drill {
   /// its rate.
   std::uint64_t sends = 0;
   std::optional<FaultCommand> fault;
+  /// The errors, failed sends and changes of partitions since the fault command began.
+  std::uint64_t disturbances = 0;
+  bool was_given_up = false;  // A signal has ended the waits after the load, or the final read.
   std::vector<harness::verify::LeaderChange> leader_changes;
   std::map<std::string, std::uint64_t> errors;
   std::optional<std::string> backlog;  // A message that says which group has not caught up.

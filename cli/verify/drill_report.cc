@@ -14,10 +14,8 @@
 #include "harness/campaign/output_files.h"
 #include "harness/campaign/secret_mask.h"
 #include "harness/systems/kafka/verify/outages.h"
-#include "harness/systems/kafka/verify/retention.h"
 #include "reports/finding.h"
 #include "reports/html/report.h"
-#include "reports/json_text.h"
 #include "reports/service_json.h"
 #include "reports/statistics.h"
 #include "reports/text.h"
@@ -31,10 +29,17 @@ class DrillChecker {
       : options_(options), drill_(std::move(drill)), plan_(drill_.plan) {}
 
   Result<DrillReport> run() {
+    outages_ = harness::verify::write_outages(drill_.history, drill_.load_end, outage_length_min);
     TRY(check());
-    outages_ = harness::verify::write_outages(history(), drill_.load_end, outage_length_min);
-    report_ = report_of(options_.history_file(), outcome_, 0);
-    return DrillReport{exit_code(), text(), json(), html(), saved_, outcome_.verdict.impact.any()};
+    const std::string first_line =
+        verdict_text(to_string(outcome_of(outcome_)), outcome_.verdict.impact) + ": " + headline();
+    return DrillReport{part(first_line),
+                       first_line,
+                       text(),
+                       json(),
+                       html(),
+                       saved_,
+                       outcome_.verdict.impact.any()};
   }
 
  private:
@@ -92,8 +97,9 @@ class DrillChecker {
         .incomplete = doubt()};
     guarantees.tolerated.emplace_back(checkers::anomaly::stale_end);
     if (tolerates_duplicates()) guarantees.tolerated.emplace_back(checkers::anomaly::duplicate);
-    guarantees.log->retention =
-        harness::verify::retention_of_drill(plan_, drill_.final_read, drill_.history);
+    harness::verify::promise_retention(drill_.final_read.trimmed, plan_.record_bytes,
+                                       drill_.history, *guarantees.log);
+    retained_logs_ = guarantees.log->retention.size();
     const Result<> promised_all = add_guarantees(promised(), drill_.history, guarantees);
 
     // The history is saved first, so that it survives a wrong option or a check that is killed.
@@ -121,12 +127,26 @@ class DrillChecker {
       return "the final read failed, so it is unknown whether records are lost";
     if (drill_.backlog)
       return *drill_.backlog + ", so it is unknown whether it would get every record";
-    if (is_cut_short() && !drill_.fault) return "interrupted before the fault command began";
+    if (is_cut_short() && !drill_.fault)
+      return "the drill was stopped before the fault command began";
     if (drill_.ending == Drill::Ending::memory_limit)
       return "the load ended early; --memory allows more, and --rate needs less";
-    if (!fault_failed()) return "";
-    return "the fault command " + drill_.fault->failure() +
-           ", so the drill may not have taken place";
+    if (is_cut_short()) return "the fault command was interrupted";
+    if (fault_failed())
+      return "the fault command " + drill_.fault->failure() +
+             ", so the drill may not have taken place";
+    if (!options_.fault.empty() && !options_.allows_unseen_fault && !was_fault_seen())
+      return "no client saw an effect of the fault command, so the drill may not have taken place; "
+             "--allow-unseen-fault accepts that";
+    return "";
+  }
+
+  bool was_fault_seen() const {
+    const auto follows_begin = [&](const harness::verify::Outage& outage) {
+      return outage.end > drill_.fault->begin();
+    };
+    return drill_.fault &&
+           (drill_.disturbances > 0 || std::ranges::any_of(outages_, follows_begin));
   }
 
   // Returns whether the user interrupted the drill before the requested fault command had finished.
@@ -138,10 +158,22 @@ class DrillChecker {
     return drill_.fault && !drill_.fault->was_interrupted() && !drill_.fault->failure().empty();
   }
 
-  ExitCode exit_code() const {
-    if (outcome_.verdict.outcome == Outcome::invalid) return ExitCode::invalid;
-    if (is_cut_short()) return ExitCode::interrupted;
-    return outcome_.verdict.outcome == Outcome::unknown ? ExitCode::no_verdict : ExitCode::ok;
+  reports::Part part(const std::string& first_line) const {
+    using reports::Part;
+    const checkers::Verdict& verdict = outcome_.verdict;
+    if (verdict.outcome == Outcome::invalid) {
+      Part failed = Part::not_passed("drill", reports::Outcome::failed, first_line);
+      failed.rule = failures_of(verdict).front();
+      return failed;
+    }
+    if (is_cut_short() || (drill_.was_given_up && verdict.outcome == Outcome::unknown))
+      return Part::not_passed("drill", reports::Outcome::interrupted, verdict.reason);
+    if (verdict.outcome == Outcome::unknown)
+      return Part::not_passed("drill", reports::Outcome::no_verdict, first_line);
+
+    Part valid = Part::done("drill", verdict.vacuity.records_read);
+    if (verdict.impact.any()) valid.reason = first_line;
+    return valid;
   }
 
   std::string check_command() const {
@@ -153,11 +185,14 @@ class DrillChecker {
     if (verdict.impact.any()) return impact_text(verdict.impact);
     if (verdict.outcome == Outcome::unknown) return verdict.reason;
     if (verdict.outcome == Outcome::invalid)
-      return fmt::format("{}", fmt::join(report_.failures, ", "));
+      return fmt::format("{}", fmt::join(failures_of(verdict), ", "));
     const std::uint64_t records = verdict.vacuity.acknowledged + verdict.vacuity.sent_acks_0;
-    return fmt::format("all {} {} records were read{}", records,
-                       verdict.vacuity.sent_acks_0 > 0 ? "sent" : "acknowledged",
-                       is_cut_short() ? ", but the fault command was interrupted" : "");
+    const std::uint64_t read = verdict.vacuity.acknowledged_read + verdict.vacuity.sent_acks_0_read;
+    const char* const kind = verdict.vacuity.sent_acks_0 > 0 ? "sent" : "acknowledged";
+    if (retained_logs_ > 0 && read < records)
+      return fmt::format("{} of {} {} records were read, and retention has deleted the others",
+                         read, records, kind);
+    return fmt::format("all {} {} records were read", records, kind);
   }
 
   std::string fault_text() const {
@@ -202,12 +237,17 @@ class DrillChecker {
            fmt::format("{} of {} partitions were not read to their end: {}", unread.size(),
                        history().partitions.size(), drill_.final_read.last_error)});
     }
-    if (const auto& trimmed = drill_.final_read.trimmed; !trimmed.empty()) {
-      rows.push_back(
-          {"log start",
-           fmt::format("{} partitions no longer begin at offset 0; to check all records, run again "
-                       "with --set retention.ms=-1 --set retention.bytes=-1",
-                       trimmed.size())});
+    if (retained_logs_ > 0) {
+      rows.push_back({"retention",
+                      fmt::format("{} no longer began at offset 0; each deleted record was checked "
+                                  "against retention.ms and retention.bytes",
+                                  counted(retained_logs_, "partition"))});
+    }
+    if (const std::size_t others = drill_.final_read.trimmed.size() - retained_logs_; others > 0) {
+      rows.push_back({"log start",
+                      fmt::format("{} no longer began at offset 0, but the topic shows no limit of "
+                                  "retention; reading its settings needs DescribeConfigs",
+                                  counted(others, "partition"))});
     }
 
     // The log is masked before it is shortened, because a cut could split a secret.
@@ -260,8 +300,7 @@ class DrillChecker {
   }
 
   std::string text() const {
-    std::string text =
-        verdict_text(to_string(report_.outcome), report_.impact) + ": " + headline() + "\n\n";
+    std::string text = "\n";
     std::vector<std::string> found;
     for (const checkers::AnomalyCount& entry : outcome_.verdict.counts)
       found.push_back(
@@ -283,9 +322,9 @@ class DrillChecker {
                : text + fmt::format("To check the history again:\n{}\n", check_command());
   }
 
-  std::string json() const {
+  nlohmann::ordered_json json() const {
     using Json = nlohmann::ordered_json;
-    Json json = Json::parse(report_.json);
+    Json json = check_json(options_.history_file(), outcome_);
     json["report"] = options_.report_file();
     json["check_command"] = check_command();
     json["topic"] = {{"name", plan_.name},
@@ -298,7 +337,8 @@ class DrillChecker {
     if (const std::optional<FaultCommand>& fault = drill_.fault) {
       json["fault"] = {{"begin_ns", in_ns(fault->begin())},
                        {"end_ns", fault->end() ? Json(in_ns(*fault->end())) : Json()},
-                       {"failure", fault->failure().empty() ? Json() : Json(fault->failure())}};
+                       {"failure", fault->failure().empty() ? Json() : Json(fault->failure())},
+                       {"seen", was_fault_seen()}};
     }
 
     checkers::Service service = drill_.service;
@@ -326,7 +366,7 @@ class DrillChecker {
                                {"not_checked", Json::object()}};
     for (const auto& [partition, reason] : coverage.gaps)
       json["linearizability"]["not_checked"][partition] = reason;
-    return reports::json_text(json) + "\n";
+    return json;
   }
 
   reports::Diagram diagram(const checkers::Finding& finding) const {
@@ -386,10 +426,10 @@ class DrillChecker {
     reports::Summary summary{
         .name = fmt::format("{} at {}", counted(drill_.brokers, "broker"),
                             to_string(plan_.cluster.bootstrap.front())),
-        .verdict = std::string(to_string(report_.outcome)),
+        .verdict = std::string(to_string(outcome_of(outcome_))),
         .headline = headline(),
         .details = outcome_.details,
-        .findings = nlohmann::ordered_json::parse(report_.json).at("findings").dump(),
+        .findings = findings_json_text(outcome_),
         .command = masked(options_.command),
         .service = reports::facts_of(experience_rows()),
         .covered = reports::facts_of(reports::vacuity_rows(verdict.vacuity, verdict.impact))};
@@ -411,7 +451,7 @@ class DrillChecker {
   Result<> saved_;
   const harness::verify::Plan& plan_;
   CheckOutcome outcome_;
-  FileReport report_;
+  std::size_t retained_logs_ = 0;  // The trimmed logs whose retention is known.
   std::vector<harness::verify::Outage> outages_;
 };
 

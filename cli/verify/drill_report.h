@@ -2,10 +2,11 @@
 // by `faultline check`, and the report ends with the command that repeats the check.
 #pragma once
 
+#include <nlohmann/json.hpp>
 #include <string>
 
 #include "cli/verify/drill.h"
-#include "reports/exit_code.h"
+#include "reports/conclusion.h"
 
 namespace faultline::cli {
 
@@ -13,9 +14,10 @@ namespace faultline::cli {
 inline constexpr const char* cluster_lane = "cluster";
 
 struct DrillReport {
-  ExitCode code = ExitCode::ok;
-  std::string text;  // The report for a terminal.
-  std::string json;  // The report as one JSON object.
+  reports::Part part;
+  std::string headline;
+  std::string body;  // What follows the headline on a terminal.
+  nlohmann::ordered_json json;
   std::string html;
   Result<> history_saved;
   bool has_loss = false;  // Also if no guarantee forbids it.

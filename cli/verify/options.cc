@@ -78,6 +78,9 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
             return command.empty() ? "the command is empty" : "";
           })
           ->type_name("COMMAND");
+  sub->add_flag("--allow-unseen-fault", options.allows_unseen_fault,
+                "Give a verdict even if no client has seen an effect of the fault command")
+      ->needs(fault);
   add_time("--margin", options.margin_ns,
            "How long the load runs before the command starts, and after it has ended")
       ->default_str("5s")
@@ -106,7 +109,8 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
   add_output_options(*sub, options.json, options.ci);
 
   set_heading(*sub, "The drill",
-              {"--duration", "--fault-command", "--margin", "--wait", "--guarantee", "--memory"});
+              {"--duration", "--fault-command", "--allow-unseen-fault", "--margin", "--wait",
+               "--guarantee", "--memory"});
   sub->footer(
       "Example: faultline verify -b kafka-1:9092 --groups --transactions --fault-command "
       "./rolling-restart.sh\n"
@@ -114,7 +118,7 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
       "the verdict follows.\n"
       "Guide: docs/broker/verify.md\n"
       "Exit status: 0 valid, 1 invalid, 2 bad usage, 5 internal error, 6 unknown (the load could "
-      "not start, the command failed,\n"
+      "not start, the command failed or had no effect,\n"
       "or the final read did), 130 interrupted before the load began or the command ended, and "
       "nothing was found.");
   sub->callback([&] { line.command = [&] { return verify(options); }; });

@@ -8,6 +8,7 @@
 #include <optional>
 #include <ostream>
 
+#include "cli/common/conclude.h"
 #include "cli/histories/promises.h"
 #include "cli/verify/drill_report.h"
 #include "harness/campaign/output_files.h"
@@ -77,16 +78,14 @@ Result<harness::verify::Plan> verify_plan_of(const VerifyOptions& options,
   return plan;
 }
 
-/// Reports the drill to CI as one test case. The first line of `text` is the verdict.
-ExitCode report_drill_to_ci(const VerifyOptions& options, ExitCode code, const std::string& text) {
-  using Status = reports::TestCase::Status;
-  reports::TestCase drill{.name = "drill",
-                          .status = Status::error,
-                          .message = text.substr(0, text.find('\n')),
-                          .details = text};
-  if (code == ExitCode::ok) drill.status = Status::passed;
-  if (code == ExitCode::invalid) drill.status = Status::failure;
-  return tell_ci(options.ci, "verify", std::span(&drill, 1), 0, code);
+ExitCode end_drill(const VerifyOptions& options, reports::Conclusion conclusion,
+                   const std::string& body, nlohmann::ordered_json json) {
+  return conclude(std::move(conclusion), options.ci, "verify", 0,
+                  [&](const reports::Conclusion& final) {
+                    if (!options.json) return fmt::print("{}\n{}", final.headline(), body);
+                    json["conclusion"] = conclusion_json(final);
+                    fmt::print("{}\n", reports::json_text(json));
+                  });
 }
 
 void print_leftover_resources(const Drill& drill) {
@@ -121,15 +120,20 @@ ExitCode conclude_drill(const VerifyOptions& options, const ClientSession& sessi
 
   const Result<DrillReport> report = check_drill(options, std::move(drill));
   if (!report) return session.usage(report.error().detail);
+  reports::Conclusion conclusion(1, "drills");
+  reports::Part part = report->part;
+  part.details = report->headline + "\n" + report->body;
+  conclusion.add(std::move(part));
+  if (conclusion.verdict() != reports::Outcome::interrupted)
+    conclusion.set_headline(report->headline);
+
   Result<> saved = report->history_saved;
   if (saved) saved = harness::save_output(options.report_file(), report->html);
-  if (saved && report->code == ExitCode::ok && !report->has_loss) saved = folder.mark_as_passed();
-
-  std::fputs((options.json ? report->json : report->text).c_str(), stdout);
+  if (saved && conclusion.verdict() == reports::Outcome::passed && !report->has_loss)
+    saved = folder.mark_as_passed();
+  conclusion.record_output("--out", saved);
   if (!saved) static_cast<void>(session.fail(saved.error().detail));
-  return report_drill_to_ci(
-      options, saved || report->code == ExitCode::invalid ? report->code : ExitCode::internal,
-      report->text);
+  return end_drill(options, std::move(conclusion), report->body, report->json);
 }
 
 }  // namespace
@@ -148,7 +152,7 @@ ExitCode verify(VerifyOptions options) {
     Result<harness::EvidenceFolder> reserved = reserve_drill_folder(options.out);
     if (!reserved) return session.usage(reserved.error().detail);
     options.out = folder.emplace(*std::move(reserved)).path();
-    if (!prepare_ci(options.ci)) return ExitCode::usage;
+    if (!prepare_conclusion(options.ci)) return ExitCode::usage;
 
     drill = run_drill(options, *plan, *folder, session, env);
     return ExitCode::ok;
@@ -158,13 +162,13 @@ ExitCode verify(VerifyOptions options) {
   print_leftover_resources(drill);
   if (!drill.not_started) return conclude_drill(options, session, *folder, std::move(drill));
 
-  if (options.json)
-    std::puts(reports::json_text(
-                  nlohmann::ordered_json{{"verdict", "unknown"}, {"reason", *drill.not_started}})
-                  .c_str());
   const bool is_interrupted = drill.ending == Drill::Ending::interrupted;
-  return report_drill_to_ci(options, is_interrupted ? ExitCode::interrupted : ExitCode::no_verdict,
-                            *drill.not_started);
+  reports::Conclusion conclusion(1, "drills");
+  conclusion.add(reports::Part::not_passed(
+      "drill", is_interrupted ? reports::Outcome::interrupted : reports::Outcome::no_verdict,
+      *drill.not_started));
+  return end_drill(options, std::move(conclusion), "",
+                   {{"verdict", "unknown"}, {"reason", *drill.not_started}});
 }
 
 }  // namespace faultline::cli

@@ -18,6 +18,7 @@ struct VerifyOptions {
   ClientOptions client;
   std::int64_t duration_ns = -1;  // The value is -1 if no duration was given.
   std::string fault;              // The fault command, or an empty string if there is none.
+  bool allows_unseen_fault = false;
   std::int64_t margin_ns = Duration(5s).count();
   std::int64_t wait_ns = Duration(1min).count();
   bool groups = false;

@@ -39,7 +39,15 @@ def contents(folder):
 @pytest.fixture
 def verify(folder):
     address = faultline("cluster", "up", "--brokers=1", "--dir=c").stdout.strip()
-    yield "verify", "-b", address, "--json", "--margin=100ms", "--fault-command"
+    yield (
+        "verify",
+        "-b",
+        address,
+        "--json",
+        "--margin=100ms",
+        "--allow-unseen-fault",
+        "--fault-command",
+    )
     faultline("cluster", "down", "--dir=c")
 
 

@@ -123,7 +123,7 @@ class OneBroker(VerifyCase):
                 "true",
                 by=signal.SIGHUP,
             )
-            self.assertRegex(told, "^unknown: interrupted before the fault command began")
+            self.assertRegex(told, "^interrupted: .* before the fault command began")
             self.assertTrue((self.out / "report.html").exists())
             self.assertEqual(self.call(0, "topic", "list", "-b", cluster.address).stdout, "")
 
@@ -154,8 +154,8 @@ class OneBroker(VerifyCase):
     def test_what_the_retention_of_the_topic_deletes_is_not_lost(self):
         with Cluster(1, "log.retention.check.interval.ms=100") as cluster:
             for limit in ("retention.ms=500", "retention.bytes=2000"):
-                words = "--set", limit, "--set", "segment.bytes=1024"
-                self.assertIn("no longer begin", self.drill(0, cluster, "sleep 1.5", *words))
+                words = "--set", limit, "--set", "segment.bytes=1024", "--duration=2s"
+                self.assertIn("no longer began", self.verify(0, cluster.address, *words).stdout)
 
                 # The same deletions are too early under a wider limit.
                 history = self.out / "history.jsonl"

@@ -15,20 +15,23 @@ constexpr std::uint64_t bytes_of_a_record = 200;
 
 bool is_denial(protocol::ErrorCode code) {
   switch (code) {
-    case protocol::ErrorCode::topic_authorization_failed:
-    case protocol::ErrorCode::group_authorization_failed:
-    case protocol::ErrorCode::cluster_authorization_failed:
-    case protocol::ErrorCode::transactional_id_authorization_failed:
     case protocol::ErrorCode::unsupported_version:
     case protocol::ErrorCode::invalid_session_timeout:
     case protocol::ErrorCode::invalid_transaction_timeout:
     case protocol::ErrorCode::message_too_large:
     case protocol::ErrorCode::invalid_record: return true;
-    default: return false;
+    default: return is_lack_of_right(code);
   }
 }
 
 }  // namespace
+
+bool is_lack_of_right(protocol::ErrorCode code) {
+  return code == protocol::ErrorCode::topic_authorization_failed ||
+         code == protocol::ErrorCode::group_authorization_failed ||
+         code == protocol::ErrorCode::cluster_authorization_failed ||
+         code == protocol::ErrorCode::transactional_id_authorization_failed;
+}
 
 std::string change_text(const LeaderChange& change) {
   const std::string partition = "partition " + std::to_string(change.partition.partition);
@@ -58,6 +61,7 @@ void Recording::check_error(const std::string& node, const client::ClientError& 
   ++errors[std::string(error.is_transport() ? to_string(error.transport.code)
                                             : to_string(error.code))];
   last_errors[node] = to_string(error);
+  lacks_right = lacks_right || is_lack_of_right(error.code);
   if (!denied && is_denial(error.code)) denied = node + " got " + to_string(error);
 }
 

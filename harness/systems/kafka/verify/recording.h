@@ -29,6 +29,8 @@ struct LeaderChange {
 /// Returns text such as "broker 2 leads partition 0".
 std::string change_text(const LeaderChange& change);
 
+bool is_lack_of_right(protocol::ErrorCode code);
+
 /// What the clients have achieved, by the history so far.
 struct Achieved {
   std::uint64_t acknowledged = 0;  // The number of acknowledged sends.
@@ -99,6 +101,9 @@ class Recording final : public WorkloadState {
   /// The number of times that clients got each kind of error.
   std::map<std::string, std::uint64_t> errors;
   std::vector<LeaderChange> leader_changes;
+  /// How often the metadata have shown a new leader epoch or another ISR of a partition.
+  std::uint64_t partition_changes = 0;
+  bool lacks_right = false;  // Whether any client has got an error of authorization.
   EndReader end_reader{*this};
 
  private:

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "base/text.h"
 #include "broker/client/admin/admin_groups.h"
 #include "harness/systems/kafka/verify/load.h"
 #include "harness/systems/kafka/workloads/consumer_load.h"
@@ -80,9 +79,14 @@ client::ClientResult<> Verification::create_topics() {
 
 std::map<std::string, std::string> Verification::topic_settings(
     const std::vector<std::string>& keys) {
-  std::map<std::string, std::string> settings;
+  return settings_of(plan_.name, keys);
+}
+
+TopicSettings Verification::settings_of(const std::string& topic,
+                                        const std::vector<std::string>& keys) {
+  TopicSettings settings;
   const auto entries =
-      admin_.describe_configs({client::ResourceType::topic, plan_.name}, recording_.deadline());
+      admin_.describe_configs({client::ResourceType::topic, topic}, recording_.deadline());
   if (!entries) return settings;
   for (const client::ConfigEntry& entry : *entries) {
     if (entry.value && std::ranges::count(keys, entry.name) > 0)
@@ -232,6 +236,11 @@ void Verification::watch_leaders() {
       if (told.leader_epoch < known.leader_epoch) continue;
       if (told.leader != known.leader && recording_.leader_changes.size() < leader_changes_max)
         recording_.leader_changes.push_back({recording_.now(), {plan_.name, number}, told.leader});
+      const auto in_sync = [](const client::PartitionMetadata& one) {
+        return std::set(one.isr.begin(), one.isr.end());
+      };
+      if (told.leader_epoch != known.leader_epoch || in_sync(told) != in_sync(known))
+        ++recording_.partition_changes;
       known = told;
     }
   } while (recording_.sleep(watch_interval));
@@ -303,6 +312,24 @@ void Verification::stop() {
   }
 }
 
+bool Verification::note_log_start(const TopicPartition& partition, FinalRead& result) {
+  const auto starts = admin_.offsets({{partition, client::earliest_offset}}, recording_.deadline());
+  if (!starts || !starts->at(partition)) {
+    result.last_error = to_string(starts ? starts->at(partition).error() : starts.error());
+    return false;
+  }
+  const std::int64_t log_start = starts->at(partition)->offset;
+  if (log_start <= 0) return true;
+
+  TopicSettings& now = retention_at_end_[partition.topic];
+  if (now.empty())
+    now = settings_of(partition.topic, {"cleanup.policy", "retention.ms", "retention.bytes"});
+  result.trimmed.push_back({recording_.history_partition(partition),
+                            log_start,
+                            {{plan_.topic_settings.begin(), plan_.topic_settings.end()}, now}});
+  return true;
+}
+
 FinalRead Verification::read_to_end() {
   FinalRead result{.unread = recording_.partitions_of({})};
   FinalReader reader(recording_.env, recording_, "final-reader", senders_++, result.last_error);
@@ -329,26 +356,14 @@ FinalRead Verification::read_to_end() {
     writers.join();
 
     for (const TopicPartition& partition : written) {
-      if (reader.read(partition)) {
+      if (reader.read(partition) && note_log_start(partition, result)) {
         std::erase(result.unread, partition);
-        const auto starts =
-            admin_.offsets({{partition, client::earliest_offset}}, recording_.deadline());
-        if (starts && starts->at(partition) && starts->at(partition)->offset > 0)
-          result.trimmed[partition] = starts->at(partition)->offset;
       } else if (clock.now() >= give_up) {
         break;
       }
     }
   } while (!result.unread.empty() && clock.now() < give_up &&
            recording_.sleep(between_final_reads));
-  if (result.trimmed.empty()) return result;
-
-  for (const auto& [key, text] : topic_settings({"retention.ms", "retention.bytes"})) {
-    const std::int64_t limit = integer_value<std::int64_t>(text).value_or(-1);
-    if (limit >= 0 && key == "retention.bytes") result.retention_bytes = limit;
-    if (limit >= 0 && key == "retention.ms" && limit < Duration::max() / 1ms)
-      result.retention = limit * 1ms;
-  }
   return result;
 }
 

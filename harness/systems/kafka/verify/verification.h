@@ -11,13 +11,13 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "broker/client/admin/admin.h"
 #include "harness/systems/kafka/verify/recording.h"
+#include "harness/systems/kafka/verify/retention.h"
 
 namespace faultline::harness::verify {
 
@@ -31,11 +31,7 @@ struct Resource {
 struct FinalRead {
   std::vector<TopicPartition> unread{};  // The partitions that were not read to their end.
   std::string last_error{};              // The last error from an unread partition.
-  /// The log starts of the partitions that no longer begin at offset 0.
-  std::map<TopicPartition, std::int64_t> trimmed{};
-  /// The topics' retention.ms and retention.bytes, if they have such a limit and one is trimmed.
-  std::optional<Duration> retention{};
-  std::optional<std::int64_t> retention_bytes{};
+  std::vector<TrimmedLog> trimmed{};
 };
 
 class Verification {
@@ -83,6 +79,9 @@ class Verification {
   void spawn(const std::string& name, const Kind& spec, std::int64_t index,
              void (*body)(Env&, WorkloadState&, const Kind&, MemberLife&));
   void watch_leaders();
+  TopicSettings settings_of(const std::string& topic, const std::vector<std::string>& keys);
+  /// Returns false if the start of the log cannot be found out.
+  bool note_log_start(const TopicPartition& partition, FinalRead& result);
 
   Plan plan_;
   Scenario load_;
@@ -92,6 +91,7 @@ class Verification {
   std::vector<std::string> started_;  // The names of the clients.
   std::set<std::string> running_;
   std::uint32_t senders_ = Recording::writer_number + 1;
+  std::map<std::string, TopicSettings> retention_at_end_;  // By topic.
   TaskGroup clients_;
   TaskGroup observers_;
 };
