@@ -10,6 +10,7 @@
 #include "cli/assess/read_setup.h"
 #include "cli/assess/recommendation_text.h"
 #include "cli/common/colour.h"
+#include "cli/common/conclude.h"
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
 #include "harness/campaign/output_files.h"
@@ -91,49 +92,75 @@ class AssessCommand {
         runs_(options.jobs, [this](std::uint64_t runs) { return goes_on(runs); }) {}
 
   ExitCode run() {
+    if (!prepare_conclusion(options_.ci)) return ExitCode::usage;
     harness::assess::ReadSetup read;
-    if (const ExitCode code = read_setup(options_, read); code != ExitCode::ok) return code;
-    if (const Result<> ready = prepare(std::move(read)); !ready)
-      return give_up(ready.error(), ExitCode::usage);
-    if (!prepare_ci(options_.ci)) return ExitCode::usage;
+    const ExitCode code = read_setup(options_, read);
+    if (code == ExitCode::no_verdict)
+      return end_without_table(reports::Outcome::no_verdict, "the cluster cannot be read");
+    if (code != ExitCode::ok) return code;
+    if (const Result<> ready = prepare(std::move(read)); !ready) {
+      fmt::print(stderr, "faultline assess: {}\n", ready.error().detail);
+      return ExitCode::usage;
+    }
 
     interruption_.emplace();
-    if (const Result<> measured = measure(); !measured)
-      return give_up(measured.error(), ExitCode::internal);
+    if (const Result<> measured = measure(); !measured) {
+      return measured.error() == Errc::cancelled
+                 ? end_without_table(reports::Outcome::interrupted, "not all faults were simulated")
+                 : end_without_table(reports::Outcome::error, measured.error().detail);
+    }
 
     const auto [verdict, sentence] = assessment_.verdict();
-    fmt::print(to_, "{} {}\n\n{}", coloured(to_, colour(), verdict), sentence,
-               table_text(assessment_));
-    std::fflush(to_);
+    say(fmt::format("{} {}\n\n{}", coloured(to_, colour(), verdict), sentence,
+                    table_text(assessment_)));
+    const Result<> finished = finish();
 
-    if (const Result<> finished = finish(); !finished)
-      return give_up(finished.error(), ExitCode::internal);
-    fmt::print(to_, "\nReport: {}/index.html\n", options_.out);
-    if (options_.json)
-      fmt::print("{}\n", assessment_json(assessment_, static_cast<int>(exit_code()), seconds()));
-    return tell_ci(options_.ci, "assess", test_cases(), seconds(), exit_code());
+    reports::Conclusion conclusion = conclusion_of(assessment_);
+    const reports::Outcome of_table = conclusion.verdict();
+    if (!finished)
+      conclusion.add_further(
+          reports::Part::not_passed("fixes", reports::Outcome::error, finished.error().detail));
+    if (interruption_->requested())
+      conclusion.add_further(reports::Part::not_passed("fixes", reports::Outcome::interrupted,
+                                                       "some fixes or shrunk runs are missing"));
+    conclusion.record_output("--out", written_);
+    return conclude(std::move(conclusion), options_.ci, "assess", seconds(),
+                    [&](const reports::Conclusion& final) {
+                      if (written_) say(fmt::format("\nReport: {}/index.html\n", options_.out));
+                      // The first line was printed before this was known.
+                      if (final.outcome() != of_table) say(headline_for(to_, final) + "\n");
+                      if (options_.json)
+                        fmt::print("{}\n", assessment_json(assessment_, final, seconds()));
+                    });
   }
 
  private:
   double seconds() const {
     return std::chrono::duration<double>(std::chrono::steady_clock::now() - started_).count();
   }
-  bool has_aborted_runs() const {
-    return std::ranges::any_of(assessment_.rows, &Assessment::FaultRow::first_aborted);
+
+  // An error stays in the stream, where conclude() finds it.
+  void say(const std::string& text) const {
+    std::fputs(text.c_str(), to_);
+    std::fflush(to_);
   }
 
   Colour colour() const {
-    if (!assessment_.faults_with({AssessColumn::lost}).empty() || has_aborted_runs())
+    if (!assessment_.faults_with({AssessColumn::lost}).empty() ||
+        conclusion_of(assessment_).verdict() != reports::Outcome::passed)
       return Colour::red;
     return assessment_.bad_cells.empty() && assessment_.risks.empty() ? Colour::green
                                                                       : Colour::yellow;
   }
 
-  static ExitCode give_up(const Error& error, ExitCode code) {
-    const bool is_interrupted = error == Errc::cancelled;
-    fmt::print(stderr, "faultline assess: {}\n",
-               is_interrupted ? "interrupted before all faults were simulated" : error.detail);
-    return is_interrupted ? ExitCode::interrupted : code;
+  ExitCode end_without_table(reports::Outcome outcome, std::string reason) const {
+    reports::Conclusion conclusion(1, "tables");
+    conclusion.add(reports::Part::not_passed("the table", outcome, std::move(reason)));
+    return conclude(std::move(conclusion), options_.ci, "assess", seconds(),
+                    [&](const reports::Conclusion& final) {
+                      say(headline_for(to_, final) + "\n");
+                      if (options_.json) fmt::print("{}\n", json_without_table(final));
+                    });
   }
 
   bool goes_on(std::uint64_t runs) {
@@ -172,7 +199,7 @@ class AssessCommand {
     assessment_.model = model.system->reporting().conditions(with_all_faults(model));
     std::ranges::move(model_rows(assessment_.setup, model), std::back_inserter(assessment_.model));
 
-    std::vector<std::string> impossible;
+    std::vector<std::string>& impossible = assessment_.impossible;
     for (const StandardFault* fault : faults_) {
       if (!with_fault(model, *fault, 1)) impossible.emplace_back(fault->title);
     }
@@ -194,6 +221,7 @@ class AssessCommand {
 
     const harness::assess::Hunt hunt =
         TRY(hunt_combinations(runs_, assessment_.setup, assessment_.rows, options_.seeds.first));
+    if (!options_.faults.empty()) assessment_.required_hunt_runs = hunt.runs;
     for (const StandardFault* found : hunt.found) {
       if (std::ranges::count(faults_, found) == 0) faults_.push_back(found);
     }
@@ -235,30 +263,28 @@ class AssessCommand {
           "# {}. To replay the run: faultline run FILE\n# seed {}\n", row.fault->title, seed);
       const harness::Scenario scenario =
           TRY(scenario_of(harness::assess::PlannedRun{assessment_.setup, row.fault, seed}));
-      TRY(harness::save_output(fmt::format("{}/{}.toml", options_.out, row.fault->name),
-                               head + harness::write_scenario(scenario)));
+      save(row.fault->name + ".toml", head + harness::write_scenario(scenario));
     }
 
-    TRY(write_report());
-    if (options_.table_only) return {};
+    write_report();
+    if (options_.table_only || !written_) return {};
 
     progress_.emplace("runs");
     Result<> searched = find_fixes();
     progress_.reset();
-    fmt::print(to_, "{}", recommendation_text(assessment_));
-    std::fflush(to_);
-    TRY(write_report());
+    say(recommendation_text(assessment_));
+    write_report();
 
     if (searched) shrink_cells();
     if (!searched && searched.error() != Errc::cancelled) return searched;
-    if (interruption_->requested())
-      fmt::print(to_, "\nInterrupted: some fixes or shrunk runs are missing.\n");
-    return write_report();
+    write_report();
+    return {};
   }
 
-  Result<> write_report() const {
-    return harness::save_output(options_.out + "/index.html", assessment_html(assessment_));
+  void save(const std::string& name, const std::string& text) {
+    if (written_) written_ = harness::save_output(options_.out + "/" + name, text);
   }
+  void write_report() { save("index.html", assessment_html(assessment_)); }
 
   Result<> find_fixes() {
     harness::assess::FixSearch search(runs_, assessment_.setup, assessment_.standard);
@@ -321,48 +347,10 @@ class AssessCommand {
       if (!known && !interruption_->requested())
         known = investigate(failure, {.out = how.out, .must_fail = false});
       if (known) cell.report = folder + "/report.html";
+      if (!known && known.error() == Errc::io_error && written_) written_ = known.error();
       if (!known && !interruption_->requested())
         progress.say(fmt::format("no report for {}: {}", folder, known.error().detail));
     }
-  }
-
-  ExitCode exit_code() const {
-    const auto is_unmet = [&](const Assessment::Requirement& one) {
-      return !assessment_.faults_with(one.columns).empty();
-    };
-    if (std::ranges::any_of(assessment_.requirements, is_unmet)) return ExitCode::failed;
-    return has_aborted_runs() ? ExitCode::no_verdict : ExitCode::ok;
-  }
-
-  // Returns one test case for each fault. A case fails only if it violates a requirement. Other bad
-  // cells are only reported.
-  std::vector<reports::TestCase> test_cases() const {
-    using Status = reports::TestCase::Status;
-    std::vector<reports::TestCase> cases;
-    for (const Assessment::FaultRow& row : assessment_.rows) {
-      reports::TestCase& one = cases.emplace_back(
-          reports::TestCase{.name = row.fault->title, .message = abort_text(row)});
-      if (row.first_aborted() != nullptr) one.status = Status::error;
-
-      for (const Assessment::BadCell& cell : assessment_.bad_cells) {
-        if (cell.row != &row) continue;
-        one.message += fmt::format("{}{} {}", one.message.empty() ? "" : ", ",
-                                   to_string(cell.column), median_and_worst(row, cell.column));
-        if (cell.fix) one.details += fix_text(cell) + "\n";
-        if (one.status == Status::passed) one.status = Status::affected;
-        for (const Assessment::Requirement& requirement : assessment_.requirements) {
-          if (std::ranges::count(requirement.columns, cell.column) == 0) continue;
-          one.status = Status::failure;
-          one.type = requirement.name;
-        }
-      }
-    }
-
-    for (const reports::Row& warning : warning_rows(assessment_))
-      cases.push_back({.name = warning.text.substr(0, warning.text.find(':')),
-                       .status = Status::affected,
-                       .message = warning.text});
-    return cases;
   }
 
   // These members never change.
@@ -377,6 +365,7 @@ class AssessCommand {
   std::optional<Interruption> interruption_;
   std::optional<Progress> progress_;
   std::string doing_;
+  Result<> written_;  // The first error in writing a file of --out.
 };
 
 }  // namespace

@@ -92,6 +92,30 @@ bool Assessment::is_compared(const FaultRow& row) const {
   return setup.like == harness::Like::kafka_4 && setup.librdkafka.empty() && row.fault->is_compared;
 }
 
+bool Assessment::has_tested(const Requirement& requirement) const {
+  const bool is_of_outages = is_outage(requirement.columns.front());
+  const auto tests = [&](const FaultRow& row) {
+    return row.fault->shape != harness::assess::StandardFault::Shape::none &&
+           (!is_of_outages || row.fault->allows_failover());
+  };
+  return std::ranges::any_of(rows, tests) || (!is_of_outages && required_hunt_runs > 0) ||
+         !faults_with(requirement.columns).empty();
+}
+
+std::vector<std::string> Assessment::gaps() const {
+  std::vector<std::string> gaps;
+  if (required_hunt_runs == 0) gaps.emplace_back("no combination of faults gave a result");
+  for (const Requirement& requirement : requirements) {
+    if (!has_tested(requirement))
+      gaps.push_back(requirement.name + " applies to none of the simulated faults");
+  }
+  return gaps;
+}
+
+bool Assessment::is_complete() const {
+  return std::ranges::none_of(rows, &FaultRow::first_aborted) && gaps().empty();
+}
+
 std::pair<std::string, std::string> Assessment::verdict() const {
   constexpr std::size_t named_max = 2;
   const std::vector<std::string> losing = faults_with({Column::lost});
@@ -100,7 +124,16 @@ std::pair<std::string, std::string> Assessment::verdict() const {
   });
   const std::string warnings =
       risks.empty() ? "" : "; " + harness::counted(std::ssize(risks), "warning");
-  const std::string ending = worst_outage_text(*this) + warnings;
+  std::string ending = worst_outage_text(*this) + warnings;
+  std::string unmet;
+  for (const Requirement& requirement : requirements) {
+    if (!faults_with(requirement.columns).empty()) unmet += "; " + requirement.name + " is NOT met";
+  }
+  ending += unmet;
+  const std::string doubt = std::ranges::any_of(rows, &FaultRow::first_aborted) || is_complete()
+                                ? "some runs gave no result"
+                                : gaps().front();
+  if (!is_complete()) ending += "; " + doubt;
 
   if (!losing.empty()) {
     const std::string titles =
@@ -108,8 +141,7 @@ std::pair<std::string, std::string> Assessment::verdict() const {
     return {"records can be lost", fmt::format("under {} of {}{}{}", losing.size(),
                                                harness::counted(faults, "fault"), titles, ending)};
   }
-  if (std::ranges::any_of(rows, &FaultRow::first_aborted))
-    return {"no verdict", "because some runs gave no result"};
+  if (!is_complete() && unmet.empty()) return {"no verdict", "because " + doubt};
 
   std::string rest = fmt::format("under {}", harness::counted(faults, "fault"));
   for (const Column column :
@@ -137,6 +169,7 @@ std::string Assessment::result_of(const Requirement& requirement) const {
   if (!faults.empty()) return fmt::format("NOT met: {}", fmt::join(faults, "; "));
   if (std::ranges::any_of(rows, &FaultRow::first_aborted))
     return "not known: some runs gave no result";
+  if (!has_tested(requirement)) return "not known: it applies to none of the simulated faults";
 
   std::vector<std::string_view> exempt;
   for (const FaultRow& row : rows) {

@@ -2,6 +2,7 @@
 // JSON.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <utility>
@@ -10,6 +11,7 @@
 #include "harness/systems/broker/assess/fixes.h"
 #include "harness/systems/broker/assess/input/setup_reader.h"
 #include "harness/systems/broker/assess/risks.h"
+#include "reports/conclusion.h"
 #include "reports/row.h"
 
 namespace faultline::cli {
@@ -41,6 +43,9 @@ struct Assessment {
   std::vector<Requirement> requirements;
   std::vector<reports::Row> model;  // The description of the simulated system.
   std::vector<FaultRow> rows;
+  std::vector<std::string> impossible;  // The titles of the faults that this cluster cannot have.
+  /// The combinations of faults that gave a result, if the user has asked for the hunt by name.
+  std::optional<std::int64_t> required_hunt_runs;
   std::vector<BadCell> bad_cells;  // The cells with losses come first.
   std::optional<harness::assess::Recommendation> recommendation;
 
@@ -50,6 +55,13 @@ struct Assessment {
   std::vector<std::string> faults_with(const std::vector<Column>& columns) const;
   /// Returns whether the row's metrics were compared with those of real Apache Kafka.
   bool is_compared(const FaultRow& row) const;
+
+  /// Returns whether any fault of the table could have violated the requirement.
+  bool has_tested(const Requirement& requirement) const;
+  /// Returns a sentence for each thing that was asked for, and that no run has tested.
+  std::vector<std::string> gaps() const;
+  /// Returns whether every run gave a result, and there are no gaps().
+  bool is_complete() const;
 
   /// Returns a short verdict such as "records can be lost", and the sentence that explains it.
   std::pair<std::string, std::string> verdict() const;
@@ -72,8 +84,13 @@ std::vector<reports::Row> warning_rows(const Assessment& assessment);
 /// Returns text such as "seed 3: no-progress". Empty if all runs of the row gave a result.
 std::string abort_text(const Assessment::FaultRow& row);
 
+reports::Conclusion conclusion_of(const Assessment& assessment);
+
 std::string table_text(const Assessment& assessment);
 std::string assessment_html(const Assessment& assessment);
-std::string assessment_json(const Assessment& assessment, int exit_code, double wall_seconds);
+std::string assessment_json(const Assessment& assessment, const reports::Conclusion& conclusion,
+                            double wall_seconds);
+/// Returns the JSON of an assessment that has ended before its table was complete.
+std::string json_without_table(const reports::Conclusion& conclusion);
 
 }  // namespace faultline::cli

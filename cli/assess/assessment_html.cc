@@ -1,8 +1,6 @@
 // Renders an assessment as a page, from the template reports/html/web/assessment.html.
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "cli/assess/assessment.h"
 #include "cli/assess/recommendation_text.h"
 #include "harness/faults/words.h"
@@ -77,9 +75,8 @@ std::string assessment_html(const Assessment& assessment) {
     requirements +=
         element("dt", requirement.name) + element("dd", assessment.result_of(requirement));
 
-  const bool is_lossless =
-      assessment.faults_with({Assessment::Column::lost}).empty() &&
-      std::ranges::none_of(assessment.rows, &Assessment::FaultRow::first_aborted);
+  const bool is_lossless = assessment.faults_with({Assessment::Column::lost}).empty() &&
+                           conclusion_of(assessment).verdict() == reports::Outcome::passed;
   const std::size_t seeds = assessment.rows.front().runs.size();
 
   return reports::fill_slots(reports::assets::assessment_html,

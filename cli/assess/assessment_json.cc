@@ -2,6 +2,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <utility>
 
 #include "cli/assess/assessment.h"
 #include "cli/assess/recommendation_text.h"
@@ -66,10 +67,11 @@ std::string key_of(std::string_view words) {
 
 }  // namespace
 
-std::string assessment_json(const Assessment& assessment, int exit_code, double wall_seconds) {
+std::string assessment_json(const Assessment& assessment, const reports::Conclusion& conclusion,
+                            double wall_seconds) {
   using enum harness::assess::Scope;
   ordered_json json{{"verdict", assessment.verdict().first},
-                    {"exit_code", exit_code},
+                    {"exit_code", std::to_underlying(conclusion.exit_code())},
                     {"like", harness::name_of(assessment.setup.like)},
                     {"seeds", assessment.rows.front().runs.size()},
                     {"wall_seconds", wall_seconds},
@@ -82,7 +84,7 @@ std::string assessment_json(const Assessment& assessment, int exit_code, double 
     json["not_modelled"][to_string(scope)] = ignored_names(assessment.setup, scope);
   for (const Assessment::Requirement& requirement : assessment.requirements)
     json["required"][requirement.name] =
-        assessment.faults_with(requirement.columns).empty() &&
+        assessment.faults_with(requirement.columns).empty() && assessment.has_tested(requirement) &&
         std::ranges::none_of(assessment.rows, &Assessment::FaultRow::first_aborted);
 
   for (const Assessment::FaultRow& row : assessment.rows) {
@@ -98,7 +100,15 @@ std::string assessment_json(const Assessment& assessment, int exit_code, double 
                            {"properties", recommended_properties(assessment)},
                            {"costs", assessment.recommendation->costs}};
   }
+  json["conclusion"] = conclusion_json(conclusion);
   return reports::json_text(json, 2);
+}
+
+std::string json_without_table(const reports::Conclusion& conclusion) {
+  return reports::json_text({{"verdict", "no verdict"},
+                             {"exit_code", std::to_underlying(conclusion.exit_code())},
+                             {"conclusion", conclusion_json(conclusion)}},
+                            2);
 }
 
 }  // namespace faultline::cli

@@ -92,8 +92,8 @@ void add_assess_command(CLI::App& app, CommandLine& line) {
       "Every file is optional. A running cluster is only read. Guide: docs/testing/assess.md\n"
       "Exit status: 0 done, 1 a guarantee is not met, 2 bad usage, or a file that cannot be read, "
       "5 internal error,\n"
-      "6 a run gave no result, or no broker was reached, 130 interrupted before all faults were "
-      "simulated.");
+      "6 a run gave no result, a guarantee was not tested, or no broker was reached, 130 "
+      "interrupted.");
   sub->callback([&] { line.command = [&] { return assess(options); }; });
 }
 

@@ -265,5 +265,6 @@ class Assess(InFolder):
             ):
                 time.sleep(0.01)
             process.send_signal(signal.SIGINT)
-            self.assertIn("Interrupted", process.communicate()[0])
+            self.assertIn("interrupted: some fixes", process.communicate()[0])
+            self.assertEqual(process.returncode, 130)
         self.assertIn("all lose power", (self.folder / "assess-report/index.html").read_text())
