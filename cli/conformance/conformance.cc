@@ -4,9 +4,13 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <chrono>
+#include <cstdio>
 #include <nlohmann/json.hpp>
 
 #include "base/text.h"
+#include "cli/common/conclude.h"
+#include "cli/common/interruption.h"
 #include "cli/testing/scenario_input.h"
 #include "harness/faults/words.h"
 #include "harness/scenario/scenario_file.h"
@@ -126,24 +130,135 @@ std::vector<std::string> other_findings(const harness::RunResult& result, bool h
   return texts;
 }
 
-void print_summary(const ConformanceOptions& options, const std::vector<TestResult>& tests,
-                   const std::vector<std::string>& findings) {
-  if (options.json) {
-    nlohmann::ordered_json json{{"tests", nlohmann::json::array()}, {"findings", findings}};
-    for (const TestResult& test : tests)
-      json["tests"].push_back(
-          {{"name", test.name}, {"result", in_lower_case(word_of(test))}, {"detail", test.detail}});
-    return fmt::print("{}\n", reports::json_text(json, 2));
-  }
+struct ConformanceResult {
+  std::vector<TestResult> tests;
+  std::vector<std::string> findings;  // Those of the runs, beside the results of the tests.
+  bool was_interrupted = false;
+};
 
+reports::Part part_of_test(const TestResult& test) {
+  using enum TestResult::Outcome;
+  using reports::Part;
+  const std::string reason = test.detail.empty() ? std::string(word_of(test)) : test.detail;
+  if (test.outcome == failed) return Part::not_passed(test.name, reports::Outcome::failed, reason);
+  if (test.outcome == unsupported || test.outcome == skipped)
+    return Part::skipped(test.name, reason);
+  if (test.outcome != passed && test.outcome != differs)
+    return Part::not_passed(test.name, reports::Outcome::no_verdict, reason);
+
+  Part done = Part::done(test.name, 1);
+  if (test.outcome == differs) done.reason = reason;
+  return done;
+}
+
+std::string test_counts_text(const std::vector<TestResult>& tests) {
   std::vector<std::string> counts;
   for (const std::string_view word : outcome_words) {
     if (const auto count = std::ranges::count(tests, word, word_of); count > 0)
       counts.push_back(fmt::format("{} {}", count, word));
   }
-  for (const std::string& finding : findings) fmt::print("\n{}\n", finding);
-  if (!tests.empty())
-    fmt::print("\n{}: {}\n", harness::counted(std::ssize(tests), "test"), fmt::join(counts, ", "));
+  return fmt::format("{}: {}", harness::counted(std::ssize(tests), "test"),
+                     fmt::join(counts, ", "));
+}
+
+reports::Conclusion conclusion_of_tests(const ConformanceResult& result) {
+  using reports::Part;
+  // The one part that was asked for is that tests run. Their number is not known in advance.
+  reports::Conclusion conclusion(1, "runs of the tests");
+  std::uint64_t have_run = 0;
+  for (const TestResult& test : result.tests) {
+    Part part = part_of_test(test);
+    have_run += part.is_skipped() ? 0 : 1;
+    conclusion.add_further(std::move(part));
+  }
+
+  // A broker that does not start has failed no test.
+  const auto of_finding =
+      result.tests.empty() ? reports::Outcome::no_verdict : reports::Outcome::failed;
+  for (const std::string& finding : result.findings)
+    conclusion.add_further(Part::not_passed("the brokers", of_finding, finding));
+
+  if (result.was_interrupted) {
+    conclusion.add(
+        Part::not_passed("the remaining tests", reports::Outcome::interrupted,
+                         "stopped after " + harness::counted(std::ssize(result.tests), "test")));
+    return conclusion;
+  }
+  conclusion.add(have_run > 0 ? Part::done("all tests", have_run)
+                              : Part::not_passed("all tests", reports::Outcome::no_verdict,
+                                                 "no test has run"));
+
+  if (result.tests.empty()) {
+    conclusion.set_headline("no verdict: no test has run");
+    return conclusion;
+  }
+  std::string headline = test_counts_text(result.tests);
+  if (!result.findings.empty())
+    headline += "; " + harness::counted(std::ssize(result.findings), "other finding");
+  if (conclusion.verdict() == reports::Outcome::no_verdict && have_run == 0)
+    headline = "no verdict: no test has run; " + headline;
+  conclusion.set_headline(std::move(headline));
+  return conclusion;
+}
+
+void print_conformance_json(const ConformanceResult& result,
+                            const reports::Conclusion& conclusion) {
+  nlohmann::ordered_json json{{"tests", nlohmann::json::array()}, {"findings", result.findings}};
+  for (const TestResult& test : result.tests)
+    json["tests"].push_back(
+        {{"name", test.name}, {"result", in_lower_case(word_of(test))}, {"detail", test.detail}});
+  json["conclusion"] = conclusion_json(conclusion);
+  fmt::print("{}\n", reports::json_text(json, 2));
+}
+
+void print_conformance(const ConformanceResult& result, const reports::Conclusion& conclusion) {
+  for (const std::string& finding : result.findings) fmt::print("\n{}\n", finding);
+  fmt::print("\n{}\n", conclusion.headline());
+}
+
+ConformanceResult run_conformance_tests(const ConformanceOptions& options,
+                                        harness::Scenario scenario) {
+  ConformanceResult all;
+  const Interruption interruption;
+  // An error stays in the stream, where conclude() finds it.
+  std::FILE* const table = options.json ? stderr : stdout;
+  const auto print_row = [&](const TestResult& test) {
+    // The signal may have reached the brokers too.
+    if (interruption.requested()) return;
+    all.tests.push_back(test);
+    std::string row = fmt::format("{:<13}  {}\n", word_of(test), test.name);
+    if (!test.detail.empty()) row += fmt::format("{:<13}    {}\n", "", test.detail);
+    std::fputs(row.c_str(), table);
+    std::fflush(table);
+  };
+
+  const std::vector<TestResult> skipped = skip_tests_of_timers(scenario);
+  // A run whose brokers did not start leaves `next` as it was.
+  for (std::optional<std::size_t> next = 0, last; next && next != last;) {
+    fmt::print(stderr, "starting the brokers of {}{}\n", options.file,
+               last ? " anew, because that test may have broken them" : "");
+    last = next;
+    harness::KafkaDeployment* tested = nullptr;
+    const harness::RunResult result =
+        harness::run_scenario(scenario, options.seed,
+                              {.on_built =
+                                   [&](sim::World&, harness::Deployment& deployment) {
+                                     tested = &harness::KafkaDeployment::of(deployment);
+                                     tested->run_tests(next, print_row);
+                                   },
+                               .on_tick =
+                                   [&](const harness::Run&, const harness::Deployment&) {
+                                     if (interruption.requested()) tested->stop_tests();
+                                   }});
+    all.was_interrupted = interruption.requested();
+    if (all.was_interrupted) return all;
+    for (const std::string& finding : other_findings(result, !all.tests.empty())) {
+      if (!std::ranges::contains(all.findings, finding)) all.findings.push_back(finding);
+    }
+  }
+
+  if (!all.tests.empty() || all.findings.empty()) std::ranges::for_each(skipped, print_row);
+  return all;
 }
 
 }  // namespace
@@ -155,38 +270,15 @@ ExitCode run_conformance(const ConformanceOptions& options) {
     return ExitCode::usage;
   }
 
-  std::vector<TestResult> tests;
-  std::FILE* const table = options.json ? stderr : stdout;
-  const auto print_row = [&](const TestResult& test) {
-    tests.push_back(test);
-    fmt::print(table, "{:<13}  {}\n", word_of(test), test.name);
-    if (!test.detail.empty()) fmt::print(table, "{:<13}    {}\n", "", test.detail);
-    std::fflush(table);
-  };
-  const std::vector<TestResult> skipped = skip_tests_of_timers(*scenario);
-  std::vector<std::string> findings;
-  // A run whose brokers did not start leaves `next` as it was.
-  for (std::optional<std::size_t> next = 0, last; next && next != last;) {
-    fmt::print(stderr, "starting the brokers of {}{}\n", options.file,
-               last ? " anew, because that test may have broken them" : "");
-    last = next;
-    const harness::RunResult result = harness::run_scenario(
-        *scenario, options.seed, {.on_built = [&](sim::World&, harness::Deployment& deployment) {
-          harness::KafkaDeployment::of(deployment).run_tests(next, print_row);
-        }});
-    for (const std::string& finding : other_findings(result, !tests.empty())) {
-      if (std::ranges::count(findings, finding) == 0) findings.push_back(finding);
-    }
-  }
+  if (!prepare_conclusion(options.ci)) return ExitCode::usage;
 
-  if (!tests.empty() || findings.empty()) std::ranges::for_each(skipped, print_row);
-  print_summary(options, tests, findings);
-  const auto any = [&](TestResult::Outcome outcome) {
-    return std::ranges::count(tests, outcome, &TestResult::outcome) > 0;
-  };
-  if (any(TestResult::Outcome::failed) || (!tests.empty() && !findings.empty()))
-    return ExitCode::failed;
-  return tests.empty() || any(TestResult::Outcome::undecided) ? ExitCode::no_verdict : ExitCode::ok;
+  const auto began = std::chrono::steady_clock::now();
+  const ConformanceResult result = run_conformance_tests(options, *std::move(scenario));
+  const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
+  return conclude(conclusion_of_tests(result), options.ci, "conformance", took.count(),
+                  [&](const reports::Conclusion& final) {
+                    (options.json ? print_conformance_json : print_conformance)(result, final);
+                  });
 }
 
 }  // namespace faultline::cli

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/common/ci_output.h"
 #include "reports/exit_code.h"
 
 namespace faultline::cli {
@@ -17,6 +18,7 @@ struct ConformanceOptions {
   std::uint64_t seed = 1;
   bool allows_commands = false;
   bool json = false;
+  CiOptions ci;
 };
 
 ExitCode run_conformance(const ConformanceOptions& options);

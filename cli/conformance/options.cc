@@ -25,11 +25,12 @@ void add_conformance_command(CLI::App& app, CommandLine& line) {
       ->capture_default_str();
   sub->add_flag(consent_option, options.allows_commands,
                 "Run the commands stored in a report without asking");
-  sub->add_flag("--json", options.json, "Print the result as JSON");
+  add_output_options(*sub, options.json, options.ci);
   sub->footer(
-      "Exit status: 0 no test has failed, 1 a test has failed, 2 bad usage or file, 5 internal "
+      "Exit status: 0 tests have run and none has failed, 1 a test has failed, 2 bad usage or "
+      "file, 5 internal "
       "error,\n"
-      "6 the broker did not start, or a test had no verdict.");
+      "6 the broker did not start, no test has run, or a test had no verdict, 130 interrupted.");
   sub->callback([&] { line.command = [&] { return run_conformance(options); }; });
 }
 

@@ -47,6 +47,8 @@ class KafkaDeployment : public Deployment {
     state_->next_test = &next;
     state_->on_test = std::move(listener);
   }
+  /// Ends the tests after the present one, as if the scenario's time were over.
+  void stop_tests() { state_->stopping = true; }
 
  protected:
   explicit KafkaDeployment(std::unique_ptr<RunState> state);
