@@ -5,12 +5,16 @@
 #include <algorithm>
 #include <iterator>
 #include <nlohmann/json.hpp>
+#include <optional>
+#include <utility>
 
 #include "broker/health/advice.h"
 #include "broker/health/diagnosis.h"
 #include "broker/health/left_out.h"
+#include "cli/common/conclude.h"
 #include "cli/common/json_with_names.h"
 #include "cli/common/print_line.h"
+#include "runtime/tasks.h"
 #include "zookeeper/health/ensemble_health.h"
 
 namespace faultline::cli {
@@ -45,6 +49,7 @@ struct HealthReport {
   std::vector<health::Problem> problems;
   std::map<std::string, std::string> not_checked;
   std::vector<health::Advice> advice{};
+  std::size_t responders = 0;  // The servers whose state was examined.
 };
 
 void print_entry(std::string_view label, const std::string& what, std::vector<std::string> names,
@@ -62,11 +67,18 @@ void print_entry(std::string_view label, const std::string& what, std::vector<st
   print_line(stdout, "{:<9} {}", "  fix:", fix);
 }
 
-void print_health(const HealthReport& report) {
-  fmt::print("{}: ", status_word(report.problems));
-  for (const auto& [name, count] : report.counts) fmt::print("{} {}, ", name, count);
-  fmt::print("problems {}{}\n", report.problems.size(),
-             report.advice.empty() ? "" : fmt::format(", risks {}", report.advice.size()));
+std::string health_headline(const HealthOptions& options, const HealthReport& report) {
+  const bool fails_by_advice =
+      options.is_strict && report.problems.empty() && !report.advice.empty();
+  std::string text =
+      fmt::format("{}: ", fails_by_advice ? "at risk" : status_word(report.problems));
+  for (const auto& [name, count] : report.counts) text += fmt::format("{} {}, ", name, count);
+  text += fmt::format("problems {}", report.problems.size());
+  return report.advice.empty() ? text : text + fmt::format(", risks {}", report.advice.size());
+}
+
+void print_health(const HealthReport& report, const reports::Conclusion& conclusion) {
+  fmt::print("{}\n", conclusion.headline());
 
   for (const health::Problem& problem : report.problems)
     print_entry(severity_word(problem.severity), problem.what, partition_names(problem),
@@ -78,7 +90,7 @@ void print_health(const HealthReport& report) {
     print_line(stdout, "not checked: {} ({})", check, why);
 }
 
-void print_health_json(const HealthReport& report) {
+void print_health_json(const HealthReport& report, const reports::Conclusion& conclusion) {
   nlohmann::ordered_json json{{"status", status_word(report.problems)}};
   for (const auto& [name, count] : report.counts) json[std::string(name)] = count;
 
@@ -97,44 +109,59 @@ void print_health_json(const HealthReport& report) {
     json["advice"].push_back(
         {{"id", advice.id}, {"what", advice.what}, {"fix", advice.fix}, {"topics", advice.topics}});
   json["not_checked"] = report.not_checked;
+  json["conclusion"] = conclusion_json(conclusion);
   fmt::print("{}\n", json_with_names(json, 2));
 }
 
-std::vector<reports::TestCase> health_cases(const HealthOptions& options,
-                                            const HealthReport& report) {
-  using Status = reports::TestCase::Status;
-  std::vector<reports::TestCase> cases;
-  for (const health::Problem& problem : report.problems)
-    cases.push_back({std::string(problem.id), "", Status::failure, std::string(problem.id),
-                     printable(problem.what), printable(problem.fix)});
-  if (cases.empty()) cases.push_back({.name = "problems"});
-
-  const Status advice_status = options.is_strict ? Status::failure : Status::affected;
-  for (const health::Advice& advice : report.advice) {
-    const std::string details =
-        fmt::format("{}\n{}", fmt::join(advice.topics, ", "), printable(advice.fix));
-    cases.push_back({std::string(advice.id), "", advice_status, std::string(advice.id),
-                     printable(advice.what), details});
+reports::Conclusion health_conclusion(const HealthOptions& options, const HealthReport& report) {
+  using reports::Part;
+  reports::Conclusion conclusion(std::max<std::size_t>(report.problems.size(), 1), "checks");
+  if (report.problems.empty()) conclusion.add(Part::done("problems", report.responders));
+  for (const health::Problem& problem : report.problems) {
+    Part part = Part::not_passed(std::string(problem.id), reports::Outcome::failed, problem.what);
+    part.rule = problem.id;
+    part.details = printable(problem.fix);
+    conclusion.add(std::move(part));
   }
-  return cases;
+
+  for (const health::Advice& advice : report.advice) {
+    const std::string id(advice.id);
+    Part part = options.is_strict ? Part::not_passed(id, reports::Outcome::failed, "")
+                                  : Part::done(id, report.responders);
+    part.reason = advice.what;
+    part.rule = id;
+    part.details = fmt::format("{}\n{}", fmt::join(advice.topics, ", "), printable(advice.fix));
+    conclusion.add_further(std::move(part));
+  }
+  if (!report.problems.empty() || report.responders > 0)
+    conclusion.set_headline(health_headline(options, report));
+  return conclusion;
 }
 
 ExitCode conclude_health(const HealthOptions& options, const HealthReport& report) {
-  (options.json ? print_health_json : print_health)(report);
-  const bool fails = !report.problems.empty() || (options.is_strict && !report.advice.empty());
-  return tell_ci(options.ci, "health", health_cases(options, report), 0,
-                 fails ? ExitCode::failed : ExitCode::ok);
+  return conclude(health_conclusion(options, report), options.ci, "health", 0,
+                  [&](const reports::Conclusion& final) {
+                    (options.json ? print_health_json : print_health)(report, final);
+                  });
 }
 
-ExitCode health_is_unknown(const HealthOptions& options, const std::string& why) {
-  fmt::print("{}\n", options.json ? json_with_names({{"status", "unknown"}, {"error", why}}, 2)
-                                  : "unknown: " + printable(why));
-  const reports::TestCase only{
-      .name = "problems", .status = reports::TestCase::Status::error, .message = printable(why)};
-  return tell_ci(options.ci, "health", std::span(&only, 1), 0, ExitCode::no_verdict);
+ExitCode conclude_unknown_health(const HealthOptions& options, reports::Outcome outcome,
+                                 const std::string& why) {
+  reports::Conclusion conclusion(1, "checks");
+  conclusion.add(reports::Part::not_passed("problems", outcome, why));
+  if (outcome == reports::Outcome::no_verdict)
+    conclusion.set_headline("unknown: " + printable(why));
+  return conclude(
+      std::move(conclusion), options.ci, "health", 0, [&](const reports::Conclusion& final) {
+        const nlohmann::ordered_json json{
+            {"status", "unknown"}, {"error", why}, {"conclusion", conclusion_json(final)}};
+        fmt::print("{}\n", options.json ? json_with_names(json, 2) : final.headline());
+      });
 }
 
-ExitCode check_cluster_health(const HealthOptions& options, ClientSession& session, Env& env) {
+// The error says why nothing is known.
+Result<HealthReport> check_cluster_health(const HealthOptions& options, ClientSession& session,
+                                          Env& env) {
   client::Admin admin(env, session.cluster());
   const client::ClientResult<health::Observation> seen =
       health::observe(admin, [&] { return session.deadline(env); });
@@ -153,40 +180,58 @@ ExitCode check_cluster_health(const HealthOptions& options, ClientSession& sessi
                      {"partitions", partitions_in(*seen)}};
     report.not_checked = seen->not_checked;
     report.advice = health::advise(*seen);
-    return conclude_health(options, report);
+    report.responders = seen->brokers.size() - seen->unreachable.size();
+    return report;
   }
 
   const std::string brokers =
       options.client.bootstrap.empty() ? "the bootstrap servers" : options.client.bootstrap;
   const std::string why =
       fmt::format("cannot get metadata from {}: {}", brokers, to_string(seen.error()));
-  if (report.problems.empty()) return health_is_unknown(options, why);
+  if (report.problems.empty()) return Error(Errc::not_found, why);
   report.counts = {{"brokers", 0}, {"topics", 0}, {"partitions", 0}};
   report.not_checked["the cluster"] = why;
-  return conclude_health(options, report);
+  return report;
 }
 
-ExitCode check_ensemble_health(const HealthOptions& options, ClientSession& session, Env& env) {
+Result<HealthReport> check_ensemble_health(ClientSession& session, Env& env) {
   const std::vector<Endpoint>& servers = session.cluster().bootstrap;
   health::EnsembleHealth seen = health::check_ensemble(env, servers, session.deadline(env));
-  if (seen.reached == 0) return health_is_unknown(options, seen.problems.back().what);
-  return conclude_health(
-      options, {{{"servers", servers.size()}, {"serving", seen.serving}},
-                std::move(seen.problems),
-                {{"free space, and observers that were not named", "`srvr` does not report them"}},
-                std::move(seen.advice)});
+  if (seen.reached == 0) return Error(Errc::not_found, seen.problems.back().what);
+  return HealthReport{
+      {{"servers", servers.size()}, {"serving", seen.serving}},
+      std::move(seen.problems),
+      {{"free space, and observers that were not named", "`srvr` does not report them"}},
+      std::move(seen.advice),
+      static_cast<std::size_t>(seen.reached)};
 }
 
 }  // namespace
 
 ExitCode check_health(const HealthOptions& options) {
-  if (!prepare_ci(options.ci)) return ExitCode::usage;
+  if (!prepare_conclusion(options.ci)) return ExitCode::usage;
   ClientOptions client = options.client;
   if (!options.zookeeper.empty()) client.bootstrap = options.zookeeper;
   ClientSession session("health", client);
   return session.run([&](Env& env) {
-    return options.zookeeper.empty() ? check_cluster_health(options, session, env)
-                                     : check_ensemble_health(options, session, env);
+    std::optional<Result<HealthReport>> report;
+    TaskGroup work(env.tasks);
+    TaskGroup signals(env.tasks);
+    signals.spawn("health.signals", [&] {
+      if (session.world().wait_signal()) work.cancel();
+    });
+    work.spawn("health.check", [&] {
+      report.emplace(options.zookeeper.empty() ? check_cluster_health(options, session, env)
+                                               : check_ensemble_health(session, env));
+    });
+    work.join();
+
+    if (work.cancelled() || !report)
+      return conclude_unknown_health(options, reports::Outcome::interrupted,
+                                     "not all servers were asked");
+    if (!*report)
+      return conclude_unknown_health(options, reports::Outcome::no_verdict, report->error().detail);
+    return conclude_health(options, **report);
   });
 }
 

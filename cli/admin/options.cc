@@ -107,7 +107,7 @@ void add_health(CLI::App& app, HealthOptions& options, Command& command) {
   sub->footer(
       "It only reads, and works with Apache Kafka too. Guide: docs/broker/monitoring.md\n"
       "Exit status: 0 healthy, 1 there are problems, 2 bad usage, 5 internal error, 6 no broker "
-      "reached.");
+      "reached, 130 interrupted.");
   sub->callback([&] { command = [&] { return check_health(options); }; });
 }
 
