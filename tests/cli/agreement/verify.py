@@ -1,0 +1,32 @@
+"""The ways in which `verify` ends."""
+
+import shlex
+
+from cli.agreement import Case
+from cli.agreement.clusters import one_broker, refusing
+from support.program import FAULTLINE
+
+PROGRAM = shlex.quote(str(FAULTLINE))
+RESTART = f"{PROGRAM} cluster restart 1 --dir=c"
+
+
+def drill(*options):
+    return lambda request, folder: ["verify", "-b", one_broker(request, folder), *options]
+
+
+def fault(command, *options):
+    return drill("--margin=100ms", "--fault-command", command, *options)
+
+
+CASES = {
+    "valid": Case("passed", drill("--duration=0s"), "valid: "),
+    "a fault that was seen": Case("passed", fault(RESTART), "valid: ", nightly=True),
+    "an outage": Case("failed", fault(RESTART, "--guarantee=writes=1ms"), "invalid: write-stall"),
+    "a fault that did nothing": Case("no-verdict", fault("true"), "unknown: no client saw"),
+    "a command that fails": Case("no-verdict", fault("false"), "unknown: the fault", nightly=True),
+    "no broker": Case("no-verdict", refusing("verify")),
+    "an unwritten report": Case(
+        "error", fault("mkdir verify-report/report.html", "--allow-unseen-fault"), "error: --out"
+    ),
+    "interrupted": Case("interrupted", fault("exec sleep 600"), interrupt_when="command starts"),
+}
