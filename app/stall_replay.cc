@@ -9,7 +9,7 @@
 #include "app/explain/code_leads.h"
 #include "app/model/applications.h"
 #include "app/prepare.h"
-#include "base/json_fields.h"
+#include "base/json/fields.h"
 
 namespace faultline::harness {
 

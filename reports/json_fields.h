@@ -1,7 +1,7 @@
-// The lists of fields (base/json_fields.h) that several kinds of report share.
+// The lists of fields (base/json/fields.h) that several kinds of report share.
 #pragma once
 
-#include "base/json_fields.h"
+#include "base/json/fields.h"
 #include "reports/impact_json.h"
 
 namespace faultline::reports {

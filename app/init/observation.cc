@@ -8,7 +8,7 @@
 #include "app/explain/code_leads.h"
 #include "app/plan/occurrences.h"
 #include "app/records/text.h"
-#include "base/json_fields.h"
+#include "base/json/fields.h"
 #include "base/text.h"
 
 namespace faultline::harness {

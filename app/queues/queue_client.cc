@@ -15,7 +15,7 @@
 #include "app/queues/connection.h"
 #include "app/queues/queue_rules.h"
 #include "base/endian.h"
-#include "base/json_fields.h"
+#include "base/json/fields.h"
 #include "base/text.h"
 
 namespace faultline::harness {

@@ -1,12 +1,12 @@
 // HistoryJson reads and writes the structs of a history file, in the strict dialect of
-// base/json_fields.h. It adds what only such a file has: its parser's values, and partitions that
+// base/json/fields.h. It adds what only such a file has: its parser's values, and partitions that
 // are written by name.
 #pragma once
 
 #include <string>
 #include <utility>
 
-#include "base/json_fields.h"
+#include "base/json/fields.h"
 #include "checkers/formats/value.h"
 #include "checkers/history.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "base/json_fields.h"
+#include "base/json/fields.h"
 #include "harness/campaign/worker_pool.h"
 #include "harness/run/run.h"
 #include "harness/scenario/scenario_file.h"
