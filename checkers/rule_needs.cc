@@ -41,7 +41,7 @@ constexpr auto needs_of_rules = std::to_array<NamedNeed>({
     {anomaly::zombie_commit, RuleNeed::members},
     {anomaly::commit_went_back, RuleNeed::members},
     {anomaly::lost_commit, RuleNeed::members},
-    {anomaly::redelivered, RuleNeed::consumer_group},
+    {anomaly::redelivered, RuleNeed::members},
     {anomaly::lost_by_group, RuleNeed::deliveries},
     {anomaly::processed_twice, RuleNeed::pipeline},
     {anomaly::never_processed, RuleNeed::pipeline},
@@ -90,8 +90,8 @@ std::string_view need_text(RuleNeed need) {
     case keys: return "the check of a log's history, and a producer with `keys`";
     case transactions: return "the check of a log's history, and transactions";
     case members: return "the check of a log's history, and a [[group]] or a [[pipeline]]";
-    case consumer_group: return "the check of a log's history, and a [[group]]";
-    case deliveries: return "the check of a log's history, and a [[group]] or a [[share_group]]";
+    case deliveries:
+      return "the check of a log's history, and a [[group]], a [[pipeline]] or a [[share_group]]";
     case pipeline: return "the check of a log's history, and a [[pipeline]]";
     case share_group: return "the check of a log's history, and a [[share_group]]";
     case write_bound: return "the check of a log's history, and liveness.write_stall";

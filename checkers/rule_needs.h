@@ -22,9 +22,8 @@ enum class RuleNeed : std::uint8_t {
   log,
   keys,
   transactions,
-  members,  // A consumer group or a pipeline.
-  consumer_group,
-  deliveries,  // A consumer group or a share group.
+  members,     // A consumer group or a pipeline.
+  deliveries,  // Those, or a share group.
   pipeline,
   share_group,
   write_bound,

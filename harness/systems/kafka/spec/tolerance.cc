@@ -56,8 +56,9 @@ bool KafkaSystem::applies_rule(const Scenario& scenario, const checkers::Rule& r
     case keys: return has_any_client || std::ranges::any_of(spec.producers, has_keys);
     case transactions: return has_any_client || has_transactions;
     case members: return has_any_client || !spec.groups.empty() || !spec.pipelines.empty();
-    case consumer_group: return has_any_client || !spec.groups.empty();
-    case deliveries: return has_any_client || !spec.groups.empty() || !spec.share_groups.empty();
+    case deliveries:
+      return has_any_client || !spec.groups.empty() || !spec.pipelines.empty() ||
+             !spec.share_groups.empty();
     case pipeline: return has_any_client || !spec.pipelines.empty();
     case share_group: return has_any_client || !spec.share_groups.empty();
     case write_bound: return has_any_client || spec.liveness.write_stall.has_value();
