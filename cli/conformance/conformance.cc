@@ -234,7 +234,8 @@ ConformanceResult run_conformance_tests(const ConformanceOptions& options,
 
   const std::vector<TestResult> skipped = skip_tests_of_timers(scenario);
   // A run whose brokers did not start leaves `next` as it was.
-  for (std::optional<std::size_t> next = 0, last; next && next != last;) {
+  std::optional<std::size_t> next = 0;
+  for (std::optional<std::size_t> last; next && next != last;) {
     fmt::print(stderr, "starting the brokers of {}{}\n", options.file,
                last ? " anew, because that test may have broken them" : "");
     last = next;
@@ -257,6 +258,9 @@ ConformanceResult run_conformance_tests(const ConformanceOptions& options,
     }
   }
 
+  if (next && !all.tests.empty())
+    print_row(
+        {"the remaining tests", TestResult::Outcome::undecided, "the brokers did not start again"});
   if (!all.tests.empty() || all.findings.empty()) std::ranges::for_each(skipped, print_row);
   return all;
 }
