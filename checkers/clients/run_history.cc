@@ -48,7 +48,7 @@ void add_part(Verdict& whole, Verdict part) {
 }
 
 Result<Verdict> check_object(const ObjectHistory& object, const Guarantees& guarantees,
-                             const linearizability::Options& search) {
+                             const linearizability::Options& search, bool is_only_evidence) {
   // Each event keeps its line, so that an error names its place in the file.
   std::string text;
   std::uint64_t line = 1;
@@ -61,7 +61,7 @@ Result<Verdict> check_object(const ObjectHistory& object, const Guarantees& guar
   Verdict verdict = object.model == printed_log_checker
                         ? TRY(check_printed_log(text, object, guarantees))
                         : TRY(formats::check_text(object.model, text, guarantees.tolerated,
-                                                  {object.initial, search}));
+                                                  {object.initial, search, is_only_evidence}));
   for (Finding& finding : verdict.findings) {
     std::erase_if(finding.witness, [&](auto index) { return index >= object.operations.size(); });
     for (std::uint32_t& operation : finding.witness) operation = object.operations[operation];
@@ -141,9 +141,11 @@ Result<Verdict> check_history(const RunHistory& history, linearizability::Option
   search.names.processes = history.log.names.processes;
   // Clients print each record for the checker of logs too, so its losses are not added.
   Impact of_printed_log;
+  const bool has_one_part =
+      history.objects.size() == 1 && !guarantees.log && history.sessions == nullptr;
   for (const ObjectHistory& object : history.objects) {
     if (!is_promised || object.model.empty()) continue;
-    Verdict part = TRY(check_object(object, guarantees, search));
+    Verdict part = TRY(check_object(object, guarantees, search, has_one_part));
     if (object.model == printed_log_checker) of_printed_log = std::exchange(part.impact, {});
     add_part(verdict, std::move(part));
   }

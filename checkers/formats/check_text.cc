@@ -40,6 +40,11 @@ Result<checkers::Verdict> check_by_model(Model model, std::string_view json_line
     verdict.reason = read.vacuity.ok == 0
                          ? "no operation succeeded, so the history proves nothing"
                          : "no read has looked at a set since elements were added to it";
+  } else if (verdict.outcome == checkers::Verdict::Outcome::valid && options.needs_observation &&
+             !has_observation(read)) {
+    verdict.outcome = checkers::Verdict::Outcome::unknown;
+    verdict.reason = "no read returned a result, so the history proves nothing";
+    verdict.has_tested_too_little = true;
   }
   return verdict;
 }

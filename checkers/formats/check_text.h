@@ -17,6 +17,7 @@ struct TextOptions {
   std::string initial{};  // In the syntax of `check --initial`. Empty if objects start empty.
   /// The limits of the search. If it names processes, a short witness is described with them.
   linearizability::Options search{};
+  bool needs_observation = false;  // If true, a history of only writes has tested too little.
 };
 
 /// Checks a whole history in the format `json` (one event per line) with the checker that `--model`

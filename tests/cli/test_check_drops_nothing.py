@@ -199,6 +199,14 @@ def test_a_history_in_which_nothing_could_be_wrong_is_not_valid(only):
     assert "proves nothing" in check(lines_of("json", "0", [only]), status=6).stdout
 
 
+def test_the_saved_history_of_a_run_needs_a_read_too():
+    header = {"format": "faultline-history", "version": 1, "guarantees": {}}
+    header["objects"] = [{"model": "register"}]
+    events = [json.loads(line) | {"time": 1, "object": 0} for line in VALID.splitlines()]
+    check("\n".join(map(json.dumps, [header, *events])), status=0)
+    check("\n".join(map(json.dumps, [header, *events[:2]])), status=6)
+
+
 def test_an_option_or_a_folder_without_an_effect_is_refused():
     for option in "--consistency=serializable", "--require=every-partition-polled":
         assert option.partition("=")[0] in check(VALID, option, status=2).stderr
