@@ -15,7 +15,5 @@ nlohmann::ordered_json verdict_json(const checkers::Verdict& verdict,
 
 /// Returns how much was tested, as an object with one member for each field of `did`.
 nlohmann::ordered_json vacuity_json(const checkers::Vacuity& did);
-/// Requires: `json` was made by vacuity_json().
-checkers::Vacuity vacuity_from(const nlohmann::ordered_json& json);
 
 }  // namespace faultline::reports

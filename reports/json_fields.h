@@ -15,6 +15,8 @@ struct CauseGroup;
 void list_fields(const JsonFields& field, CauseGroup& it);
 struct Sequence;
 void list_fields(const JsonFields& field, Sequence& it);
+struct Explanation;
+void list_fields(const JsonFields& field, Explanation& it);
 struct Statistics;
 void list_fields(const JsonFields& field, Statistics& it);
 

@@ -1,9 +1,10 @@
-// Converts Service and Examined to and from JSON, using reports/json_fields.h. The format is in
-// docs/testing/reports.md.
+// Converts Service, Examined and Vacuity to and from JSON, using reports/json_fields.h. The format
+// is in docs/testing/reports.md.
 #pragma once
 
 #include "checkers/examined.h"
 #include "checkers/service.h"
+#include "checkers/verdict.h"
 #include "reports/json_fields.h"
 
 namespace faultline::checkers {
@@ -29,6 +30,16 @@ inline void list_fields(const reports::JsonFields& field, Service& it) {
 
 inline void list_fields(const reports::JsonFields& field, Examined& it) {
   field("what", it.noun)("count", it.count)("rules", it.rules);
+}
+
+inline void list_fields(const reports::JsonFields& field, Vacuity& it) {
+  field("operations", it.operations)("sends", it.sends)("polls", it.polls)("ok", it.ok);
+  field("failed", it.failed)("indefinite", it.indefinite)("acknowledged", it.acknowledged);
+  field("acknowledged_read", it.acknowledged_read)("sent_acks_0", it.sent_acks_0);
+  field("sent_acks_0_read", it.sent_acks_0_read)("records_read", it.records_read);
+  field("ok_polls", it.ok_polls)("faults", it.faults)("faults_overlapping", it.faults_overlapping);
+  field("partitions", it.partitions)("never_polled", it.never_polled);
+  field("never_read_to_end", it.never_read_to_end);
 }
 
 }  // namespace faultline::checkers

@@ -10,6 +10,7 @@
 
 #include "base/suggest.h"
 #include "cli/testing/scenario_input.h"
+#include "harness/campaign/encoding.h"
 #include "harness/campaign/seed_report.h"
 #include "harness/campaign/worker_pool.h"
 #include "harness/run/run.h"
@@ -145,13 +146,13 @@ class BugTester {
                                        harness::SeedRange seeds) const {
     std::vector<harness::SeedReport> reports;
     const auto work = [&](std::uint64_t seed) {
-      return harness::to_json(harness::report_of(harness::run_scenario(scenario, seed)));
+      return harness::encode(harness::report_of(harness::run_scenario(scenario, seed)));
     };
     harness::run_in_workers(
         seeds, jobs_, work,
         {.on_result =
              [&](std::uint64_t, const std::string& response) {
-               reports.push_back(harness::seed_report_from_json(response));
+               harness::decode(response, reports.emplace_back());
              },
          .on_crash =
              [&](std::uint64_t seed, std::string how) {

@@ -3,13 +3,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <nlohmann/json.hpp>
-
 #include "cli/testing/failure_input.h"
 #include "harness/real/fit.h"
 #include "harness/real/own_servers.h"
 #include "harness/report/real_run.h"
-#include "reports/json_text.h"
 #include "runtime/asio/real_world.h"
 
 namespace faultline::cli {
@@ -33,16 +30,19 @@ Result<> make_real(harness::Failure& failure, const std::string& file,
   return {};
 }
 
-std::string run_real_seed(const harness::Failure& failure, harness::RunOptions watching,
-                          const std::string& out, const std::string& name,
-                          const std::function<void(const harness::RunResult&)>& on_result) {
+harness::SeedAnswer run_real_seed(const harness::Failure& failure, harness::RunOptions watching,
+                                  const std::string& out, const std::string& name,
+                                  const std::function<void(const harness::RunResult&)>& on_result) {
   if (failure.scenario.real && failure.scenario.real->runs_nodes)
     watching.deploy = harness::deploy_own_servers;
   const harness::RealRun run = harness::run_on_real_servers(failure, watching, out, name);
   on_result(run.result);
-  return reports::json_text(nlohmann::ordered_json::array(
-      {harness::to_json(harness::report_of(run.result)), reports::summary_json(run.summary),
-       run.folder ? *run.folder : "", run.folder ? "" : run.folder.error().detail}));
+
+  harness::SeedAnswer answer{.report = harness::report_of(run.result),
+                             .explanation = run.summary.explanation};
+  if (!run.folder) answer.artifact = {out, run.folder.error().detail};
+  if (run.folder && !run.folder->empty()) answer.artifact = {*run.folder, std::nullopt};
+  return answer;
 }
 
 ExitCode serve_node(const ServeOptions& options) {
@@ -58,12 +58,6 @@ ExitCode serve_node(const ServeOptions& options) {
            : read.error();
   if (!served) fmt::print(stderr, "{}\n", to_string(served.error()));
   return served ? ExitCode::ok : ExitCode::internal;
-}
-
-RealSeed real_seed_from(const std::string& text) {
-  const auto parts = nlohmann::ordered_json::parse(text).get<std::vector<std::string>>();
-  return {harness::seed_report_from_json(parts[0]),
-          reports::read_summary(parts[1]).value().explanation, parts[2], parts[3]};
 }
 
 }  // namespace faultline::cli

@@ -3,10 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 
 #include "cli/testing/test_program.h"
-#include "harness/campaign/seed_report.h"
+#include "harness/campaign/seed_answer.h"
 #include "harness/why/investigate.h"
 #include "reports/exit_code.h"
 
@@ -17,19 +18,10 @@ namespace faultline::cli {
 Result<> make_real(harness::Failure& failure, const std::string& file,
                    const harness::RealSite& site, bool skips_unsupported);
 
-/// What a worker says about one seed.
-struct RealSeed {
-  harness::SeedReport report;
-  reports::Explanation explanation;
-  std::string folder;       // Of the artifact, if there is one.
-  std::string write_error;  // Empty if the artifact was written, or none was needed.
-};
-
-/// Calls run_on_real_servers() in this process. Returns: the text for real_seed_from().
-std::string run_real_seed(const harness::Failure& failure, harness::RunOptions watching,
-                          const std::string& out, const std::string& name,
-                          const std::function<void(const harness::RunResult&)>& on_result);
-RealSeed real_seed_from(const std::string& text);
+/// Calls run_on_real_servers() in this process.
+harness::SeedAnswer run_real_seed(const harness::Failure& failure, harness::RunOptions watching,
+                                  const std::string& out, const std::string& name,
+                                  const std::function<void(const harness::RunResult&)>& on_result);
 
 struct ServeOptions {
   TestProgram program;

@@ -19,14 +19,15 @@
 #include "cli/testing/consent.h"
 #include "cli/testing/failure_input.h"
 #include "cli/testing/real_runs.h"
-#include "cli/testing/recorded_seed.h"
 #include "cli/testing/run_output.h"
 #include "cli/testing/scenario_input.h"
 #include "cli/testing/shrink.h"
 #include "cli/testing/why.h"
 #include "harness/campaign/campaign.h"
+#include "harness/campaign/encoding.h"
 #include "harness/campaign/output_files.h"
 #include "harness/campaign/own_process.h"
+#include "harness/campaign/seed_answer.h"
 #include "harness/campaign/seed_report.h"
 #include "harness/campaign/worker_pool.h"
 #include "harness/real/site.h"
@@ -55,8 +56,17 @@ struct RunTotals {
   harness::Campaign campaign;
   double seconds = 0;
   bool interrupted = false;
-  std::map<std::uint64_t, RealSeed> real_seeds{};
-  std::optional<harness::RunRecord> record{};  // See is_recorded_at_once().
+  /// The answers that have more than a report: that of a single seed, and those of real runs.
+  std::map<std::uint64_t, harness::SeedAnswer> answers{};
+
+  const harness::SeedAnswer* answer_of(std::uint64_t seed) const {
+    const auto found = answers.find(seed);
+    return found == answers.end() ? nullptr : &found->second;
+  }
+  const harness::RunRecord* record_of(std::uint64_t seed) const {
+    const harness::SeedAnswer* answer = answer_of(seed);
+    return answer != nullptr && answer->record ? &*answer->record : nullptr;
+  }
 };
 
 std::FILE* stream_for_people(const RunOptions& options) { return options.json ? stderr : stdout; }
@@ -114,12 +124,12 @@ std::string artifact_folder(const RunOptions& options, const harness::Scenario& 
   return options.out + "/" + artifact_name(scenario, seed);
 }
 
-void save_run_history(const RunOptions& options, const harness::RunResult& result) {
-  if (options.history.empty()) return;
+harness::WorkerOutput save_run_history(const std::string& path, const harness::RunResult& result) {
   const std::string text = result.history_text();
   const Result<> saved = text.empty() ? Error(Errc::not_found, "this run has recorded none")
-                                      : harness::save_named_output(options.history, text);
+                                      : harness::save_named_output(path, text);
   if (!saved) fmt::print(stderr, "no history: {}\n", saved.error().detail);
+  return {path, saved ? std::nullopt : std::optional(saved.error().detail)};
 }
 
 bool is_recorded_at_once(const RunOptions& options, const RunInput& input) {
@@ -128,25 +138,34 @@ bool is_recorded_at_once(const RunOptions& options, const RunInput& input) {
          topology_of(input.failure.scenario).has_server_programs;
 }
 
-// Runs one seed in a worker, and returns the response for its parent.
-std::string run_seed(const RunOptions& options, const RunInput& input, std::uint64_t seed) {
+// Runs one seed in a worker.
+harness::SeedAnswer run_seed(const RunOptions& options, const RunInput& input, std::uint64_t seed) {
   const harness::Scenario& scenario = input.failure.scenario;
-  const auto save = [&](const harness::RunResult& result) { save_run_history(options, result); };
+  std::optional<harness::WorkerOutput> history;
+  const auto save = [&](const harness::RunResult& result) {
+    if (!options.history.empty()) history = save_run_history(options.history, result);
+  };
+
+  harness::SeedAnswer answer;
   if (!can_replay(scenario)) {
     harness::Failure failure = input.failure;
     failure.seed = seed;
     failure.command = command_for(options, input.file, seed);
-    return run_real_seed(failure, watching(options), options.out, artifact_name(scenario, seed),
-                         save);
+    answer =
+        run_real_seed(failure, watching(options), options.out, artifact_name(scenario, seed), save);
+  } else if (is_recorded_at_once(options, input)) {
+    harness::RecordedRun run = harness::record_in_this_process(scenario, seed, watching(options),
+                                                               [](Time) { return false; });
+    save(run.result);
+    answer = {.report = harness::report_of(run.result), .record = std::move(run.record)};
+  } else {
+    const harness::RunResult result = harness::run_scenario(scenario, seed, watching(options));
+    save(result);
+    answer.report = harness::report_of(result);
+    if (options.twice) answer.report.divergence = divergence_of(scenario, seed, result.hash);
   }
-  if (is_recorded_at_once(options, input))
-    return run_recorded_seed(scenario, seed, watching(options), save);
-
-  const harness::RunResult result = harness::run_scenario(scenario, seed, watching(options));
-  save(result);
-  harness::SeedReport report = harness::report_of(result);
-  if (options.twice) report.divergence = divergence_of(scenario, seed, report.hash);
-  return harness::to_json(report);
+  answer.history = std::move(history);
+  return answer;
 }
 
 // Returns the failure of the displayed seed, after a few seconds of shrinking and explaining. With
@@ -167,7 +186,7 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
 
   // SIGKILL comes from the user, or from the kernel when memory runs out. In both cases, make only
   // the runs that the artifact needs.
-  const bool killed = harness::died_of(report.crash, SIGKILL);
+  const bool killed = report.crash_signal == SIGKILL;
   if (killed && options.out.empty() && !options.shrink) return failure;
 
   // Shrinking is skipped if the input is a report or an artifact's explicit scenario, because
@@ -183,7 +202,7 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
   harness::InvestigateOptions how{.must_fail = false, .jobs = options.jobs, .branches = 5};
   if (!options.out.empty()) how.out = artifact_folder(options, scenario, report.seed);
   // A report promises a replay, so its run is made again to see whether it diverges.
-  if (totals.record && options.out.empty()) how.record = &*totals.record;
+  if (options.out.empty()) how.record = totals.record_of(report.seed);
   if (options.shrink && !interrupted) {
     how.shrinking = to_the_end;
     how.budget = 2s;
@@ -311,30 +330,32 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
   RunTotals totals{harness::Campaign(scenario)};
   harness::Campaign& campaign = totals.campaign;
   Progress progress(input.seeds.size());
+  const bool replays = can_replay(scenario);
   const auto take = [&](std::uint64_t seed, const std::string& response) {
-    if (is_recorded_at_once(options, input)) {
-      RecordedSeed recorded = recorded_seed_from(response);
-      totals.record = std::move(recorded.record);
-      return campaign.add(std::move(recorded.report));
-    }
-    if (can_replay(scenario)) return campaign.add(harness::seed_report_from_json(response));
-    campaign.add((totals.real_seeds[seed] = real_seed_from(response)).report);
+    harness::SeedAnswer answer;
+    harness::decode(response, answer);
+    if (input.seeds.size() == 1 || !replays) totals.answers[seed] = answer;
+    campaign.add(std::move(answer.report));
   };
+  std::map<std::uint64_t, int> signals;
 
   // Real runs take turns, because each would slow the other's servers down.
   const bool started = harness::run_in_workers(
       input.seeds, options.real ? 1 : options.jobs,
-      [&](std::uint64_t seed) { return run_seed(options, input, seed); },
+      [&](std::uint64_t seed) { return harness::encode(run_seed(options, input, seed)); },
       {.on_result = take,
        .on_crash =
            [&](std::uint64_t seed, std::string how) {
-             campaign.add(harness::report_of_crash(seed, std::move(how)));
+             harness::SeedReport report = harness::report_of_crash(seed, std::move(how));
+             report.crash_signal = signals[seed];
+             campaign.add(std::move(report));
            },
        .on_tick =
            [&] {
              if (!options.live) progress.show(campaign.size(), campaign.violations());
            },
-       .enough = [&] { return interruption && interruption->requested(); }});
+       .enough = [&] { return interruption && interruption->requested(); },
+       .on_signal = [&](std::uint64_t seed, int signal) { signals[seed] = signal; }});
   totals.seconds = progress.seconds();
   if (options.live) print_at_once(options, "\n");
 
@@ -390,7 +411,7 @@ std::optional<RunTotals> run_variants(const RunOptions& options, RunInput& input
     totals.emplace(
         RunTotals{harness::Campaign(input.failure.scenario), seconds, of_variant->interrupted});
     if (of_variant->campaign.size() > 0) totals->campaign.add(of_variant->campaign.report(1));
-    totals->real_seeds = std::move(of_variant->real_seeds);
+    totals->answers = std::move(of_variant->answers);
     totals->campaign.interrupt(1 - totals->campaign.size());
   }
   return totals;
@@ -403,26 +424,26 @@ void add_real_run(const RunOptions& options, const RunInput& input, const RunTot
                   RunOutput& output, nlohmann::ordered_json& json) {
   const harness::SeedReport* shown = totals.campaign.seed_to_show();
   const std::uint64_t seed = shown != nullptr ? shown->seed : input.seeds.first;
-  const auto real = totals.real_seeds.find(seed);
+  const harness::SeedAnswer* real = totals.answer_of(seed);
   harness::Failure failure{.scenario = input.failure.scenario, .seed = seed};
-  if (real != totals.real_seeds.end()) failure.explanation = real->second.explanation;
+  if (real != nullptr) failure.explanation = real->explanation;
   failure.rule = failure.explanation.rule;
   if (shown != nullptr) {
     output.show(totals.campaign, *shown, failure);
     output.command = command_for_terminal(options, input, seed);
     output.is_real = true;
   }
-  if (options.json && !failure.explanation.chain.empty())
-    json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
-  if (real == totals.real_seeds.end()) {
+  if (options.json && !failure.explanation.chain.empty()) json["why"] = explained_json(failure);
+  if (real == nullptr) {
     if (shown != nullptr) output.notes.push_back({"no report", "the run's own process has died"});
     return;
   }
 
-  const std::string page = real->second.folder + "/report.html";
-  if (!real->second.write_error.empty()) {
-    output.notes.push_back({"no report", real->second.write_error});
-  } else if (!real->second.folder.empty()) {
+  if (!real->artifact) return;
+  const std::string page = real->artifact->path + "/report.html";
+  if (real->artifact->error) {
+    output.notes.push_back({"no report", *real->artifact->error});
+  } else {
     output.notes.push_back({"report", page});
     (shown != nullptr ? json["failure"] : json)["report"] = page;
     if (options.real && !failure.rule.empty())
@@ -442,7 +463,7 @@ reports::Row report_of_valid_run(const RunOptions& options, const RunInput& inpu
   const Result<harness::Failure> written = investigate_in_terminal(
       failure, {.out = artifact_folder(options, failure.scenario, failure.seed),
                 .must_fail = false,
-                .record = totals.record ? &*totals.record : nullptr});
+                .record = totals.record_of(failure.seed)});
   return written ? reports::Row{"report", written->written_to + "/report.html"}
                  : reports::Row{"no report", written.error().detail};
 }
@@ -485,8 +506,7 @@ RunOutput output_of(const RunOptions& options, const RunInput& input, const RunT
           {"diverged", "a second run of this seed differed; --twice shows where"});
   }
 
-  if (options.json && !failure.explanation.chain.empty())
-    json["why"] = nlohmann::ordered_json::parse(explained_json(failure));
+  if (options.json && !failure.explanation.chain.empty()) json["why"] = explained_json(failure);
   if (!failure.written_to.empty()) {
     const std::string page = failure.written_to + "/report.html";
     output.notes.push_back({"report", page});

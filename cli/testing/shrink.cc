@@ -208,7 +208,7 @@ ExitCode shrink(const ShrinkOptions& options) {
   std::string text = shrunk_text(*result);
   if (is_real) {
     json["origin"] = failure->origin;
-    json["why"] = nlohmann::ordered_json::parse(explained_json(*small));
+    json["why"] = explained_json(*small);
     text = fmt::format("{}\nWhy {}:\n{}\n{}", failure->origin, small->rule,
                        reports::chain_text(small->explanation), text);
   }

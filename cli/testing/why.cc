@@ -11,8 +11,8 @@
 #include "harness/report/artifact.h"
 #include "harness/scenario/scenario_file.h"
 #include "reports/explanation_text.h"
-#include "reports/html/summary.h"
 #include "reports/impact_json.h"
+#include "reports/json_fields.h"
 #include "reports/json_text.h"
 #include "reports/text.h"
 
@@ -49,16 +49,14 @@ std::string conditions_text(const harness::Scenario& scenario) {
   return rows.empty() ? "" : "\n" + reports::rows_text(rows);
 }
 
-std::string explained_json(const harness::Failure& failure) {
-  const auto summary =
-      nlohmann::ordered_json::parse(reports::summary_json({.explanation = failure.explanation}));
+nlohmann::ordered_json explained_json(const harness::Failure& failure) {
   nlohmann::ordered_json json{{"origin", failure.origin},
                               {"needs", failure.needs},
                               {"scenario", harness::write_scenario(failure.scenario)},
                               {"seed", failure.seed},
-                              {"explanation", summary.at("explanation")}};
+                              {"explanation", to_json_value(failure.explanation)}};
   if (failure.impact_as_found) json["impact_as_found"] = *failure.impact_as_found;
-  return reports::json_text(json, 2);
+  return json;
 }
 
 ExitCode why(const WhyOptions& options) {
@@ -96,7 +94,7 @@ ExitCode why(const WhyOptions& options) {
 
   const reports::Explanation& explanation = failure->explanation;
   if (options.json) {
-    fmt::print("{}\n", explained_json(*failure));
+    fmt::print("{}\n", reports::json_text(explained_json(*failure), 2));
   } else {
     if (const std::optional<checkers::Impact>& impact = failure->impact_as_found;
         impact && impact->any())

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 
 #include "cli/testing/failure_input.h"
@@ -36,6 +37,6 @@ std::string conditions_text(const harness::Scenario& scenario);
 /// text is empty if the failure was not shrunk.
 std::string origin_text(const harness::Failure& failure);
 /// Returns the keys of report.json that say what was run and why it failed.
-std::string explained_json(const harness::Failure& failure);
+nlohmann::ordered_json explained_json(const harness::Failure& failure);
 
 }  // namespace faultline::cli

@@ -15,8 +15,9 @@
 namespace faultline::harness {
 namespace {
 
-// A message's tag holds the index of its branch. This bit is also set if the branch's process died.
-constexpr std::uint64_t died_bit = std::uint64_t{1} << 63;
+// The low bits of a message's tag hold the index of its branch. The bits above them hold the wait
+// status of a process that has died, and are 0 for a result.
+constexpr int branch_index_bits = 32;
 
 // Returns true in the child process. Returns false in the parent, once the child has exited.
 bool fork_branch(std::size_t index, const SharedQueue& queue) {
@@ -27,7 +28,9 @@ bool fork_branch(std::size_t index, const SharedQueue& queue) {
   int status = 0;
   while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
   }
-  if (status != 0) queue.push({index | died_bit, cause_of_death(status, STDERR_FILENO)});
+  if (status != 0)
+    queue.push({index | static_cast<std::uint64_t>(status) << branch_index_bits,
+                cause_of_death(status, STDERR_FILENO)});
   return false;
 }
 
@@ -90,8 +93,10 @@ bool run_branches(const harness::Scenario& scenario, std::uint64_t seed, const B
   const auto ignore_trunk = [](std::uint64_t, const std::string&) {};
   const auto tick = [&] {
     while (std::optional<SharedQueue::Message> message = queue.pop()) {
-      ((message->tag & died_bit) != 0 ? events.on_crash : events.on_result)(
-          message->tag & ~died_bit, std::move(message->text));
+      const auto index = static_cast<std::uint32_t>(message->tag);
+      const auto status = static_cast<int>(message->tag >> branch_index_bits);
+      if (WIFSIGNALED(status) && events.on_signal) events.on_signal(index, WTERMSIG(status));
+      (status != 0 ? events.on_crash : events.on_result)(index, std::move(message->text));
     }
     events.on_tick();
   };

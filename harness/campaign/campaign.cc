@@ -121,10 +121,8 @@ std::string unpromised_text(const std::map<std::uint64_t, SeedReport>& reports,
 std::pair<std::string, std::string> complaint_about(const SeedReport& report,
                                                     const harness::Expect& expect) {
   if (!report.crash.empty()) return {"crash", "its process was " + report.crash};
-  for (const nlohmann::ordered_json& finding : nlohmann::ordered_json::parse(report.findings)) {
-    const auto rule = finding.at("anomaly").get<std::string>();
-    if (report.divergence.empty() && !expect.names(rule))
-      return {rule, rule + ": " + finding.at("text").get<std::string>()};
+  for (const auto& [rule, text] : report.examples) {
+    if (report.divergence.empty() && !expect.names(rule)) return {rule, rule + ": " + text};
   }
   if (!report.divergence.empty()) return {"not-deterministic", "two runs of the seed differ"};
   return {"failure", std::string(to_string(report.outcome))};
@@ -321,20 +319,19 @@ Campaign::Verdict Campaign::verdict() const {
   }
   metrics += remarks;
 
-  const auto exempt_from = [&](std::string_view subject) {
+  const auto exempt_from = [&](Exemption::Kind kind) {
     return std::ranges::count_if(reports_, [&](const auto& entry) {
-      return std::ranges::count(entry.second.exemptions, subject, &Exemption::subject) > 0;
+      return find_exemption(entry.second.exemptions, kind) != nullptr;
     });
   };
-  const auto beyond_model = exempt_from(data_and_service);
-  const auto unchecked = exempt_from(history_of_clients);
+  const auto beyond_model = exempt_from(Exemption::Kind::beyond_fault_model);
+  const auto unchecked = exempt_from(Exemption::Kind::clients_unchecked);
   if (word == verdict_text("valid", impact()) &&
       (unchecked > 0 || std::cmp_equal(beyond_model, size()))) {
     word = "no verdict on the clients";
     for (const auto& [seed, report] : reports_) {
-      const auto why =
-          std::ranges::find(report.exemptions, history_of_clients, &Exemption::subject);
-      if (why == report.exemptions.end()) continue;
+      const Exemption* why = find_exemption(report.exemptions, Exemption::Kind::clients_unchecked);
+      if (why == nullptr) continue;
       metrics = fmt::format("{} of {}; {}", unchecked, seeds_text(size()), why->reason);
       break;
     }

@@ -1,8 +1,11 @@
 #include "harness/campaign/encoding.h"
 
+#include "harness/campaign/seed_answer.h"
+#include "harness/campaign/seed_report.h"
 #include "harness/why/run_record.h"
 #include "reports/json_fields.h"
 #include "reports/json_text.h"
+#include "reports/service_json.h"
 
 namespace faultline::checkers {
 
@@ -15,6 +18,11 @@ void list_fields(const reports::JsonFields& field, RunEvent& it) {
   field("kind", it.kind)("node", it.node)("text", it.text)("subjects", it.subjects)(
       "weight", it.weight)("role", it.role);
   field("at_ns", it.at)("offsets", it.offsets)("because_of", it.because_of);
+}
+
+static void list_fields(const reports::JsonFields& field, AnomalyCount& it) {
+  field("anomaly", it.anomaly)("failure", it.failure)("count", it.count);
+  field("in_history", it.is_in_history);
 }
 
 }  // namespace faultline::checkers
@@ -66,6 +74,41 @@ void list_fields(const JsonFields& field, RunRecord& it) {
       "trace_events", it.trace_events);
 }
 
+static void list_fields(const JsonFields& field, FaultCount& it) {
+  field("kind", it.kind)("count", it.count);
+}
+static void list_fields(const JsonFields& field, Metric& it) {
+  field("id", it.id)("noun", it.noun)("count", it.count);
+}
+static void list_fields(const JsonFields& field, Exemption& it) {
+  field("subject", it.subject)("reason", it.reason)("kind", it.kind);
+}
+static void list_fields(const JsonFields& field, Omission& it) {
+  field("what", it.what)("why", it.why)("random", it.is_random)("off", it.was_off);
+}
+static void list_fields(const JsonFields& field, SeedReport::Example& it) {
+  field("rule", it.rule)("text", it.text);
+}
+
+// The parent makes the report of a crash, so its fields are never sent.
+static void list_fields(const JsonFields& field, SeedReport& it) {
+  field("seed", it.seed)("outcome", it.outcome)("counts", it.counts)("mask", it.mask);
+  field("ordered", it.ordered)("faults", it.faults)("vacuity", it.vacuity)("impact", it.impact);
+  field("hash", it.hash)("events", it.events)("simulated_ns", it.simulated_ns)("is_log", it.is_log);
+  field("metrics", it.metrics)("exemptions", it.exemptions)("omissions", it.omissions);
+  field("examined", it.examined)("service", it.service)("examples", it.examples);
+  field("findings", it.findings)("details", it.details)("divergence", it.divergence);
+}
+
+static void list_fields(const JsonFields& field, WorkerOutput& it) {
+  field("path", it.path)("error", it.error);
+}
+static void list_fields(const JsonFields& field, SeedAnswer& it) {
+  field("report", it.report)("record", it.record)("explanation", it.explanation);
+  field("artifact", it.artifact)("history", it.history);
+  if (it.record) field("set_up_ns", it.record->set_up_time)("events", it.record->events);
+}
+
 namespace {
 
 template <class T>
@@ -86,8 +129,12 @@ void decode_fields(const std::string& text, T& value) {
 std::string encode(const RunEvent& event) { return encode_fields(event); }
 std::string encode(const RunOutcome& outcome) { return encode_fields(outcome); }
 std::string encode(const RunRecord& record) { return encode_fields(record); }
+std::string encode(const SeedReport& report) { return encode_fields(report); }
+std::string encode(const SeedAnswer& answer) { return encode_fields(answer); }
 void decode(const std::string& text, RunEvent& event) { decode_fields(text, event); }
 void decode(const std::string& text, RunOutcome& outcome) { decode_fields(text, outcome); }
 void decode(const std::string& text, RunRecord& record) { decode_fields(text, record); }
+void decode(const std::string& text, SeedReport& report) { decode_fields(text, report); }
+void decode(const std::string& text, SeedAnswer& answer) { decode_fields(text, answer); }
 
 }  // namespace faultline::harness

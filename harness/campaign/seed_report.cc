@@ -45,15 +45,17 @@ std::string fault_line(const harness::FaultSpec& fault) {
   return line + "\n";
 }
 
-// Returns only the first finding for each violated rule, because a campaign has many seeds and
-// their anomalies are counted separately.
-ordered_json examples_of(const harness::RunResult& result) {
-  ordered_json examples = ordered_json::array();
+// Adds only the first finding for each violated rule, because a campaign has many seeds and their
+// anomalies are counted separately.
+void add_examples(const harness::RunResult& result, SeedReport& report) {
+  ordered_json json = ordered_json::array();
   for (const checkers::Finding& finding : result.findings) {
-    const bool is_first = examples.empty() || examples.back()["anomaly"] != finding.anomaly;
-    if (is_first) examples.push_back(reports::finding_json(finding, result.log_history()));
+    if (!report.examples.empty() && report.examples.back().rule == finding.anomaly) continue;
+    report.examples.push_back(
+        {finding.anomaly, reports::finding_text(finding, result.log_history())});
+    json.push_back(reports::finding_json(finding, result.log_history()));
   }
-  return examples;
+  report.findings = reports::json_text(json);
 }
 
 }  // namespace
@@ -121,7 +123,7 @@ SeedReport report_of(const harness::RunResult& result) {
   report.service = result.service;
 
   if (!result.findings.empty() || report.impact.any()) report.details = details_of(result);
-  report.findings = reports::json_text(examples_of(result));
+  add_examples(result, report);
   return report;
 }
 
@@ -185,58 +187,6 @@ ordered_json public_json(const SeedReport& report) {
                                      {"off", omission.was_off}});
   if (!report.divergence.empty()) json["divergence"] = report.divergence;
   return json;
-}
-
-std::string to_json(const SeedReport& report) {
-  ordered_json json = public_json(report);
-  json["outcome"] = static_cast<int>(report.outcome);
-  json["hash"] = report.hash;
-  json["details"] = report.details;
-  for (const Metric& metric : report.metrics) json["figures"][metric.id] = metric.noun;
-  json["divergence"] = report.divergence;
-  std::vector<checkers::Examined> examined = report.examined;
-  reports::JsonFields{json, false}("examined", examined);
-  return reports::json_text(json);
-}
-
-SeedReport seed_report_from_json(const std::string& text) {
-  ordered_json json = ordered_json::parse(text);
-  SeedReport report;
-  json.at("seed").get_to(report.seed);
-  report.outcome = static_cast<SeedReport::Outcome>(json.at("outcome").get<int>());
-  for (const ordered_json& count : json.at("anomalies")) {
-    report.counts.push_back(
-        {count.at("name"), count.at("failure"), count.at("count"), count.at("in_history")});
-  }
-
-  json.at("mask").get_to(report.mask);
-  for (const auto& [kind, count] : json.at("ordered").items())
-    report.ordered.push_back({kind, count});
-  for (const auto& [kind, count] : json.at("faults").items())
-    report.faults.push_back({kind, count});
-
-  report.findings = reports::json_text(json.at("findings"));
-  report.is_log = json.contains("tested");
-  if (report.is_log) report.vacuity = reports::vacuity_from(json.at("tested"));
-  json.at("impact").get_to(report.impact);
-  json.at("hash").get_to(report.hash);
-  json.at("events").get_to(report.events);
-  json.at("simulated_ns").get_to(report.simulated_ns);
-
-  const ordered_json metrics = json.value("figures", ordered_json::object());
-  for (const auto& [id, noun] : metrics.items()) report.metrics.push_back({id, noun, json.at(id)});
-  const ordered_json exemptions = json.value("not_demanded", ordered_json::object());
-  for (const auto& [subject_name, reason] : exemptions.items())
-    report.exemptions.push_back({subject_name, reason});
-
-  for (const ordered_json& omission : json.value("not_performed", ordered_json::array()))
-    report.omissions.push_back(
-        {omission.at("what"), omission.at("why"), omission.at("random"), omission.at("off")});
-
-  json.at("details").get_to(report.details);
-  json.at("divergence").get_to(report.divergence);
-  reports::JsonFields{json, true}("service", report.service)("examined", report.examined);
-  return report;
 }
 
 }  // namespace faultline::harness

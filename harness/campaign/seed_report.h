@@ -1,5 +1,4 @@
-// The result of one seed, small enough to be sent from a worker to its parent. It is sent as JSON,
-// which is also what `run --json` prints.
+// The result of one seed, small enough to be sent from a worker to its parent (encoding.h).
 #pragma once
 
 #include <cstdint>
@@ -16,6 +15,12 @@ namespace faultline::harness {
 
 struct SeedReport {
   using Outcome = harness::RunResult::Outcome;
+
+  /// The first finding of a broken rule.
+  struct Example {
+    std::string rule;
+    std::string text;
+  };
 
   std::uint64_t seed = 0;
   Outcome outcome = Outcome::valid;
@@ -34,13 +39,15 @@ struct SeedReport {
   std::vector<Omission> omissions;
   std::vector<checkers::Examined> examined;
   std::optional<checkers::Service> service;
-  /// An example of each broken rule, as a JSON array of objects from reports/finding.h.
+  std::vector<Example> examples;
+  /// The same findings for public_json(), as a JSON array of objects from reports/finding.h.
   std::string findings;
   /// The findings in prose and the faults of the run. Set only if the run had findings or an
   /// impact.
   std::string details;
   std::string divergence;  // How the second run of --twice diverged. Empty if it did not.
-  std::string crash;  // How the seed's worker died. If this is set, everything else is unknown.
+  std::string crash;     // How the seed's worker died. If this is set, everything else is unknown.
+  int crash_signal = 0;  // The signal that has killed the worker, if there was one.
 
   /// Returns whether the run violated a rule of safety or liveness.
   bool has_violation() const { return outcome == Outcome::safety || outcome == Outcome::liveness; }
@@ -57,9 +64,6 @@ std::string verdict_word(const SeedReport& report);
 /// does not repeat the run.
 reports::Statistics statistics_of(const SeedReport& report, std::optional<std::uint64_t> seed);
 
-std::string to_json(const SeedReport& report);
-/// Requires: `text` was made by to_json.
-SeedReport seed_report_from_json(const std::string& text);
 /// Returns the JSON for users and their scripts, which omits the prose.
 nlohmann::ordered_json public_json(const SeedReport& report);
 

@@ -74,7 +74,7 @@ void add_skipped(const std::map<std::uint64_t, SeedReport>& seeds,
 }
 
 bool is_linearizability_gap(const Exemption& exemption) {
-  return exemption.subject.starts_with(linearizability_of);
+  return exemption.kind == Exemption::Kind::linearizability_gap;
 }
 
 }  // namespace
@@ -141,8 +141,8 @@ std::vector<reports::Row> tested_rows(const std::map<std::uint64_t, SeedReport>&
   for (const auto& [seed, report] : seeds) {
     for (const Exemption& exemption : report.exemptions) {
       if (is_linearizability_gap(exemption)) continue;
-      const bool is_shown = has_room && (exemption.subject.starts_with(exits_of) ||
-                                         exemption.subject.starts_with(progress_of_client));
+      const bool is_shown = has_room && (exemption.kind == Exemption::Kind::excused_exit ||
+                                         exemption.kind == Exemption::Kind::restarted_client);
       const std::string text = exemption.subject + ": " + exemption.reason;
       if (seeds.size() == 1) rows.push_back({"not demanded", text, is_shown});
       if (seeds.size() > 1) ++reasons[{is_shown ? text : exemption.reason, is_shown}];

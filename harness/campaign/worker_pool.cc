@@ -224,10 +224,12 @@ class Pool {
   void bury(std::size_t index) {
     const Worker worker = workers_[index];
     workers_.erase(workers_.begin() + static_cast<std::ptrdiff_t>(index));
-    std::string how = cause_of_death(wait_for_end(worker), worker.words);
+    const int status = wait_for_end(worker);
+    std::string how = cause_of_death(status, worker.words);
     if (worker.seed && events_.on_last_words) events_.on_last_words(tail_of_file(worker.words));
     close_files(worker);
     if (!worker.seed) return;
+    if (WIFSIGNALED(status) && events_.on_signal) events_.on_signal(*worker.seed, WTERMSIG(status));
     events_.on_crash(*worker.seed, std::move(how));
     if (!is_busy_ && board_.next.load() <= seeds_.last) start_worker();
   }
@@ -243,10 +245,6 @@ class Pool {
 }  // namespace
 
 void tell_pool(const std::string& message) { send(Header::Kind::message, message); }
-
-bool died_of(const std::string& how, int signal) {
-  return how.starts_with(cause_of_death(W_EXITCODE(0, signal), -1));
-}
 
 std::string cause_of_death(int status, int words) {
   const std::string said = words >= 0 ? first_line_of(words) : std::string();

@@ -36,6 +36,8 @@ struct PoolEvents {
   /// If `quiet` is set, this is called before `on_crash` with the tail of the worker's stderr for
   /// the crashed seed.
   std::function<void(std::string words)> on_last_words{};
+  /// If a signal has killed the worker, this is called before `on_crash` with its number.
+  std::function<void(std::uint64_t seed, int signal)> on_signal{};
   /// Receives what the work on a seed passes to tell_pool().
   std::function<void(std::uint64_t seed, std::string message)> on_message{};
   /// The parent does this while the workers run, and calls `poll` to receive their events. Once it
@@ -54,7 +56,5 @@ bool run_in_workers(SeedRange seeds, unsigned jobs,
 /// Describes how a process died, in the form that `on_crash` receives. `status` comes from
 /// waitpid(). `words` is the descriptor of the file that captured its stderr, or -1.
 std::string cause_of_death(int status, int words);
-/// Returns whether `how`, a result of cause_of_death(), describes this signal.
-bool died_of(const std::string& how, int signal);
 
 }  // namespace faultline::harness

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <csignal>
+#include <set>
 #include <sstream>
 #include <utility>
 
@@ -112,8 +113,8 @@ std::string result_of(const harness::RunResult& result, const Coverage& coverage
   outcome.simulated_ns = result.simulated.count();
   outcome.vacuous = result.outcome == harness::RunResult::Outcome::vacuous;
   outcome.has_failed_check = result.has_failed_check;
-  outcome.has_excused_exit = std::ranges::any_of(
-      result.exemptions, [](const Exemption& one) { return one.subject.starts_with(exits_of); });
+  outcome.has_excused_exit =
+      find_exemption(result.exemptions, Exemption::Kind::excused_exit) != nullptr;
   outcome.refusal = result.refusal;
   outcome.impact = result.log.impact;
   outcome.statistics = statistics_of(report_of(result), std::nullopt);
@@ -142,10 +143,14 @@ Result<HuntOutcomes> collect(const Runner& runner, std::size_t count,
   events.on_result = [&](std::uint64_t index, const std::string& summarize) {
     outcomes[index] = decode_outcome(summarize);
   };
+  std::set<std::uint64_t> endless;
+  events.on_signal = [&](std::uint64_t index, int signal) {
+    if (signal == SIGVTALRM) endless.insert(index);
+  };
   events.on_crash = [&](std::uint64_t index, const std::string& how) {
     if (runner.stop()) return;  // The signal that ends the hunt also reaches the workers.
     HuntOutcome& outcome = outcomes[index].emplace();
-    outcome.rule = died_of(how, SIGVTALRM) ? endless_run : harness::failure::crash;
+    outcome.rule = endless.contains(index) ? endless_run : harness::failure::crash;
     outcome.symptoms = {how};
     outcome.statistics = statistics_of(report_of_crash(0, how), std::nullopt);
     outcome.sentence = "the process was " + how;

@@ -28,7 +28,7 @@ struct HuntOutcome {
   RunCost cost;
   bool vacuous = false;
   bool has_failed_check = false;  // See RunResult.
-  bool has_excused_exit = false;  // See `exits_of`.
+  bool has_excused_exit = false;  // See Exemption::Kind.
   std::string refusal;            // See RunResult.
   checkers::Impact impact;
   reports::Statistics statistics;

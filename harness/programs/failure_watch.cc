@@ -86,8 +86,9 @@ bool FailureWatch::excuses_exit(const sim::process::Exit& exit, const Moment& mo
 }
 
 void FailureWatch::show_excused_exit(std::string_view cause) {
-  Exemption exemption{std::string(exits_of) + node_,
-                      fmt::format("it has ended by itself, after {}", cause)};
+  Exemption exemption{"the exits of " + node_,
+                      fmt::format("it has ended by itself, after {}", cause),
+                      Exemption::Kind::excused_exit};
   const bool is_shown = std::ranges::any_of(run_.result.exemptions, [&](const Exemption& one) {
     return one.subject == exemption.subject && one.reason == exemption.reason;
   });

@@ -16,6 +16,11 @@ std::string metrics_text(const std::vector<Metric>& metrics) {
   return text;
 }
 
+const Exemption* find_exemption(const std::vector<Exemption>& exemptions, Exemption::Kind kind) {
+  const auto found = std::ranges::find(exemptions, kind, &Exemption::kind);
+  return found == exemptions.end() ? nullptr : &*found;
+}
+
 std::vector<checkers::Finding> RunResult::tolerated_losses() const {
   std::vector<checkers::Finding> losses;
   for (const checkers::Finding& finding : log.findings) {

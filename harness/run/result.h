@@ -39,9 +39,24 @@ std::string metrics_text(const std::vector<Metric>& metrics);
 
 /// Records that a check of `subject` was skipped, and why.
 struct Exemption {
+  /// The kinds that change a verdict or a row of the output. No code decides by the two texts.
+  enum class Kind : std::uint8_t {
+    other,
+    beyond_fault_model,
+    /// The scenario switches off the check of its history, or tolerates unfinished final reads.
+    clients_unchecked,
+    linearizability_gap,  // A partition was not checked in full.
+    excused_exit,         // A server has ended by itself, and was excused.
+    restarted_client,     // The harness had to restart a client.
+  };
+
   std::string subject;
   std::string reason;
+  Kind kind = Kind::other;
 };
+
+/// Returns the first exemption of this kind, or nullptr.
+const Exemption* find_exemption(const std::vector<Exemption>& exemptions, Exemption::Kind kind);
 
 /// A fault, a client or an action that the scenario states, and that did not happen in a run.
 struct Omission {
@@ -51,21 +66,12 @@ struct Omission {
   bool was_off = false;    // Whether the swarm had switched the client off.
 };
 
-/// The `Exemption::subject` that marks a run as having gone beyond the fault model.
-inline constexpr std::string_view data_and_service = "data and service";
-/// The `Exemption::subject` of a run whose scenario switches off the check of its history, or
-/// tolerates that the final reads do not finish.
+/// The `Exemption::subject` of Exemption::Kind::clients_unchecked.
 inline constexpr std::string_view history_of_clients = "the clients' history";
 
-/// The metric that counts the operations of a log that were checked for linearizability, and the
-/// beginning of the `Exemption::subject` of a partition that was not checked in full.
+/// The metric that counts the operations of a log that were checked for linearizability.
 inline constexpr std::string_view linearizability_metric = "linearizability_operations";
 inline constexpr std::string_view linearizability_noun = "operations checked for linearizability";
-inline constexpr std::string_view linearizability_of = "linearizability of ";
-/// The beginning of the `Exemption::subject` of a server that has ended by itself, and was excused.
-inline constexpr std::string_view exits_of = "the exits of ";
-/// The beginning of the `Exemption::subject` of a client that the harness had to restart.
-inline constexpr std::string_view progress_of_client = "progress of the client ";
 
 struct RunResult {
   /// `vacuous` means that no violation was found, but the run did too little to prove anything.

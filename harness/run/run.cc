@@ -258,7 +258,7 @@ void Run::report_history() {
   });
   const bool is_exempt =
       !result.guarantees.waived.empty() ||
-      std::ranges::count(result.exemptions, history_of_clients, &Exemption::subject) > 0;
+      find_exemption(result.exemptions, Exemption::Kind::clients_unchecked) != nullptr;
   if (result.log.outcome != checkers::Verdict::Outcome::unknown || is_explained ||
       (is_exempt && !scenario.real))
     return;
@@ -466,8 +466,9 @@ RunResult Run::conclude() {
   }
   if (is_beyond_fault_model())
     result.exemptions.push_back(
-        {std::string(data_and_service),
-         "the faults went beyond the fault model, so only histories and erasures were checked"});
+        {"data and service",
+         "the faults went beyond the fault model, so only histories and erasures were checked",
+         Exemption::Kind::beyond_fault_model});
 
   result.outcome = worst_of(result.findings);
   for (const auto& [set, count] : counted_)

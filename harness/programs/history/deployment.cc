@@ -109,7 +109,8 @@ class ProgramsDeployment final : public Deployment {
         history_.is_waiting(client) ? "its operation had no response" : "no write had succeeded",
         format_duration(run_.scenario.liveness_bound));
     run_.events.add({"operator.restarts", client.name(), why});
-    Exemption exemption{std::string(progress_of_client) + client.name(), "it " + why};
+    Exemption exemption{"progress of the client " + client.name(), "it " + why,
+                        Exemption::Kind::restarted_client};
     if (!std::ranges::contains(run_.result.exemptions, exemption.subject, &Exemption::subject))
       run_.result.exemptions.push_back(std::move(exemption));
     client.stop(Duration{});

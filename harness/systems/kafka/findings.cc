@@ -305,10 +305,12 @@ void collect_findings(RunState& state, const Evidence& evidence) {
 
   result.guarantees = guarantees_of(state, promises, evidence);
   if (!result.guarantees.waived.empty()) {
-    result.exemptions.push_back({std::string(history_of_clients), result.guarantees.waived});
+    result.exemptions.push_back({std::string(history_of_clients), result.guarantees.waived,
+                                 Exemption::Kind::clients_unchecked});
   } else if (!result.guarantees.incomplete.empty() &&
              tolerates(state.scenario, anomaly::no_progress)) {
-    result.exemptions.push_back({std::string(history_of_clients), result.guarantees.incomplete});
+    result.exemptions.push_back({std::string(history_of_clients), result.guarantees.incomplete,
+                                 Exemption::Kind::clients_unchecked});
   }
   run.check_history();
   if (tested) result.log.vacuity = *std::move(tested);

@@ -101,7 +101,8 @@ void report_linearizability(const RunState& state) {
   result.metrics.push_back({std::string(linearizability_metric), std::string(linearizability_noun),
                             coverage.operations});
   for (const auto& [partition, reason] : coverage.gaps)
-    result.exemptions.push_back({std::string(linearizability_of) + partition, reason});
+    result.exemptions.push_back(
+        {"linearizability of " + partition, reason, Exemption::Kind::linearizability_gap});
 }
 
 }  // namespace faultline::harness
