@@ -12,11 +12,13 @@ class WaitLog {
  public:
   WaitLog(Env& env, const TracePoint& point) : env_(env), point_(point) {}
 
-  void note(const std::string& why) {
+  /// Returns whether it has logged.
+  bool note(const std::string& why) {
     if (!due_) due_ = after(env_.clock.now(), 3s);
-    if (env_.clock.now() < *due_) return;
+    if (env_.clock.now() < *due_) return false;
     env_.trace.emit(point_, {{"why", why}});
     due_ = after(env_.clock.now(), 15s);
+    return true;
   }
 
  private:

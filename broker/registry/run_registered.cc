@@ -48,26 +48,27 @@ void confirm_moves_by(BrokerRegistry& registry, quorum::Node& node) {
   node.use_registry({find, [&registry] { registry.refresh(); }});
 }
 
-/// Says what the cluster lacks of its roster, or returns an empty text.
-std::string awaited_of_roster(const founding::Roster& roster, Broker& broker) {
+/// Says what the cluster lacks of its roster.
+AwaitedByNode awaited_of_roster(const founding::Roster& roster, Broker& broker) {
   // The second broker asks for its vote only when the third has arrived.
   const raft::VoterSet& voters = broker.quorum().core().voters_at_commit();
   const founding::Voters wanted = roster.voters();
   for (const auto& [id, address] : wanted) {
     if (wanted.size() > 1 && broker.image().active(id) && voters.find(raft::NodeId(id)) == nullptr)
-      return fmt::format("broker {} does not vote yet", id);
+      return {fmt::format("broker {} does not vote yet", id)};
   }
 
   const Takeover takeover = plan_takeover(roster, broker.image(), broker.node_id());
   if (!takeover.stranded.empty()) {
-    return fmt::format(
-        "{} cannot be copied, because its last leader is absent. Start that broker on its volume. "
-        "If that is lost, run `faultline leaders elect --unclean`",
-        to_string(takeover.stranded.front()));
+    return {fmt::format("{} cannot be copied, because its last leader is absent. Start that broker "
+                        "on its volume. "
+                        "If that is lost, run `faultline leaders elect --unclean`",
+                        to_string(takeover.stranded.front())),
+            /*needs_unclean_election=*/true};
   }
   const std::size_t count = takeover.moves.size() + takeover.under_way;
   if (count == 0) return {};
-  return fmt::format("{} partitions of an absent broker are still being copied", count);
+  return {fmt::format("{} partitions of an absent broker are still being copied", count)};
 }
 
 }  // namespace

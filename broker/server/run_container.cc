@@ -172,7 +172,7 @@ class ContainerNode {
 
     BrokerWatch watch = with_companion(
         [&](Broker& broker) { return founding::claim_vote(env_, broker, host_.known); });
-    watch.awaited = [&](Broker& broker) { return awaited(broker); };
+    watch.awaited = [&](Broker& broker) { return awaited(broker).why; };
     watch.on_ready = [&](Broker& broker, const BrokerServer& server) {
       if (wait_until_complete(broker) && watch_.on_ready) watch_.on_ready(broker, server);
     };
@@ -184,10 +184,10 @@ class ContainerNode {
     return run_broker(env, config_, stop_, watch, further_);
   }
 
-  std::string awaited(Broker& broker) const {
-    if (founding::lacks_vote(broker, host_.known.voters())) return "the node does not vote yet";
+  AwaitedByNode awaited(Broker& broker) const {
+    if (founding::lacks_vote(broker, host_.known.voters())) return {"the node does not vote yet"};
     std::string why = awaited_replicas(broker);
-    return why.empty() && host_.awaited ? host_.awaited(broker) : why;
+    return why.empty() && host_.awaited ? host_.awaited(broker) : AwaitedByNode{why};
   }
 
   /// Errors: cancelled.
@@ -196,8 +196,9 @@ class ContainerNode {
     const auto votes = [&] { return !founding::lacks_vote(broker, host_.known.voters()); };
     TRY(broker.metadata().wait_until(votes, no_deadline));
     founding::WaitLog log(env_, waits_for_replicas);
-    for (std::string why = awaited(broker); !why.empty(); why = awaited(broker)) {
-      log.note(why);
+    for (AwaitedByNode next = awaited(broker); !next.why.empty(); next = awaited(broker)) {
+      if (log.note(next.why) && next.needs_unclean_election)
+        env_.trace.emit(waits_for_unclean_election);
       TRY(sleep_until(after(env_.clock.now(), 50ms)));
     }
     return {};

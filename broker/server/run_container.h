@@ -8,6 +8,7 @@
 
 #include <functional>
 #include <optional>
+#include <string>
 
 #include "broker/founding/found_or_join.h"
 #include "broker/server/run_broker.h"
@@ -16,6 +17,14 @@ namespace faultline {
 
 /// A node that is not ready logs this event, with the reason and what the operator can do.
 inline constexpr TracePoint waits_for_replicas{"node.waits_for_replicas", TraceLevel::warning};
+/// This event follows that one if only an unclean election can end the wait.
+inline constexpr TracePoint waits_for_unclean_election{"node.waits_for_unclean_election"};
+
+/// What a node lacks to be ready.
+struct AwaitedByNode {
+  std::string why{};  // It is empty if the node lacks nothing.
+  bool needs_unclean_election = false;
+};
 
 struct ContainerHost {
   /// Returns the random key that this node has made for itself, and makes it at the first call.
@@ -23,7 +32,7 @@ struct ContainerHost {
   /// Unless its voters are set, they are those of the settings.
   founding::KnownNodes known = {};
   /// Like BrokerWatch::awaited, for what the node needs besides its vote and its replicas.
-  std::function<std::string(Broker&)> awaited = {};
+  std::function<AwaitedByNode(Broker&)> awaited = {};
 };
 
 /// Returns the key of a node that is one of several: `config.cluster_key`, or else the well-known

@@ -72,9 +72,8 @@ class BrokerService final : public Service {
                       fmt::format("the records of {} below offset {}, which had not expired",
                                   decided->directory, decided->log_start));
     });
-    run.world.on_points({&waits_for_replicas}, [this](const sim::TraceEvent& traced) {
-      if (traced.fields.front().text.find("leaders elect --unclean") != std::string_view::npos)
-        asking_for_election_.insert(traced.node);
+    run.world.on_points({&waits_for_unclean_election}, [this](const sim::TraceEvent& traced) {
+      asking_for_election_.insert(traced.node);
     });
   }
 
