@@ -47,6 +47,14 @@ std::string fault_rates(const harness::Scenario& sampled) {
 
 }  // namespace
 
+std::FILE* stream_for_people(const RunOptions& options) { return options.json ? stderr : stdout; }
+
+void print_at_once(const RunOptions& options, const std::string& text) {
+  std::FILE* to = stream_for_people(options);
+  std::fputs(text.c_str(), to);
+  std::fflush(to);
+}
+
 std::string verdict_line(std::FILE* to, const harness::Campaign& campaign) {
   const ExitCode code = campaign.exit_code();
   Colour colour = Colour::red;

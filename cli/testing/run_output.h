@@ -8,11 +8,16 @@
 #include <string>
 #include <vector>
 
+#include "cli/testing/run.h"
 #include "harness/campaign/campaign.h"
 #include "harness/report/artifact.h"
 #include "reports/text.h"
 
 namespace faultline::cli {
+
+/// Returns stderr if stdout is taken by the JSON.
+std::FILE* stream_for_people(const RunOptions& options);
+void print_at_once(const RunOptions& options, const std::string& text);
 
 /// Returns the first line, without a newline. The verdict is red for a failure, yellow for an
 /// expected failure or a loss, and green otherwise.

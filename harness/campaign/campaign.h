@@ -43,6 +43,9 @@ class Campaign {
   };
   Verdict verdict() const;
   checkers::Impact impact() const;
+  bool has_unexpected_violation() const;
+  /// Returns a sentence for each thing that did not happen.
+  std::vector<std::string> warnings() const;
   /// Describes a seed's unexpected result in one sentence. The text is empty if the result is as
   /// expected.
   std::string complaint(const SeedReport& report) const;
@@ -70,8 +73,6 @@ class Campaign {
   bool is_untested() const;
   std::string untested_text() const;
   const SeedReport* worst_seed() const;
-  bool has_unexpected_violation() const;
-  std::vector<std::string> warnings() const;
   std::string headline() const;
   std::string interruption_text() const;
   std::string expectation_text() const;

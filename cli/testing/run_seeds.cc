@@ -1,0 +1,175 @@
+#include "cli/testing/run_seeds.h"
+
+#include <fmt/format.h>
+
+#include <cstdio>
+#include <ranges>
+#include <string>
+#include <utility>
+
+#include "cli/common/progress.h"
+#include "cli/testing/real_runs.h"
+#include "cli/testing/run_output.h"
+#include "harness/campaign/encoding.h"
+#include "harness/campaign/output_files.h"
+#include "harness/report/live.h"
+#include "harness/report/real_run.h"
+#include "harness/run/run.h"
+
+namespace faultline::cli {
+namespace {
+
+harness::RunOptions watching(const RunOptions& options) {
+  if (!options.live) return {};
+  return {.on_tick = [&options, view = harness::LiveView()](
+                         const harness::Run& run, const harness::Deployment& deployment) mutable {
+    print_at_once(options, view.changes(run, deployment));
+  }};
+}
+
+// Describes where two runs of the seed diverge. Returns an empty string if they are equal.
+std::string divergence_of(const harness::Scenario& scenario, std::uint64_t seed,
+                          std::uint64_t expected_hash) {
+  if (harness::run_scenario(scenario, seed).hash == expected_hash) return {};
+  return harness::first_difference_of(scenario, seed);
+}
+
+harness::WorkerOutput save_run_history(const std::string& path, const harness::RunResult& result) {
+  const std::string text = result.history_text();
+  const Result<> saved = text.empty() ? Error(Errc::not_found, "this run has recorded none")
+                                      : harness::save_named_output(path, text);
+  if (!saved) fmt::print(stderr, "no history: {}\n", saved.error().detail);
+  return {path, saved ? std::nullopt : std::optional(saved.error().detail)};
+}
+
+bool is_recorded_at_once(const RunOptions& options, const RunInput& input) {
+  return input.seeds.size() == 1 && can_replay(input.failure.scenario) && !options.twice &&
+         (options.no_shrink || !options.out.empty()) &&
+         topology_of(input.failure.scenario).has_server_programs;
+}
+
+// Runs one seed in a worker.
+harness::SeedAnswer run_seed(const RunOptions& options, const RunInput& input, std::uint64_t seed) {
+  const harness::Scenario& scenario = input.failure.scenario;
+  std::optional<harness::WorkerOutput> history;
+  const auto save = [&](const harness::RunResult& result) {
+    if (!options.history.empty()) history = save_run_history(options.history, result);
+  };
+
+  harness::SeedAnswer answer;
+  if (!can_replay(scenario)) {
+    harness::Failure failure = input.failure;
+    failure.seed = seed;
+    failure.command = command_for(options, input.file, seed);
+    answer =
+        run_real_seed(failure, watching(options), options.out, artifact_name(scenario, seed), save);
+  } else if (is_recorded_at_once(options, input)) {
+    harness::RecordedRun run = harness::record_in_this_process(scenario, seed, watching(options),
+                                                               [](Time) { return false; });
+    save(run.result);
+    answer = {.report = harness::report_of(run.result), .record = std::move(run.record)};
+  } else {
+    const harness::RunResult result = harness::run_scenario(scenario, seed, watching(options));
+    save(result);
+    answer.report = harness::report_of(result);
+    if (options.twice) answer.report.divergence = divergence_of(scenario, seed, result.hash);
+  }
+  answer.history = std::move(history);
+  return answer;
+}
+
+// Runs the input's seeds in worker processes. If `interruption` is set, Ctrl-C stops the seeds but
+// not the program. Prints a message and returns nullopt if no worker process is available.
+std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& input,
+                                   std::optional<Interruption>& interruption) {
+  const harness::Scenario& scenario = input.failure.scenario;
+  RunTotals totals{harness::Campaign(scenario)};
+  harness::Campaign& campaign = totals.campaign;
+  Progress progress(input.seeds.size());
+  const bool replays = can_replay(scenario);
+  const auto take = [&](std::uint64_t seed, const std::string& response) {
+    harness::SeedAnswer answer;
+    harness::decode(response, answer);
+    if (input.seeds.size() == 1 || !replays) totals.answers[seed] = answer;
+    campaign.add(std::move(answer.report));
+  };
+  std::map<std::uint64_t, int> signals;
+
+  // Real runs take turns, because each would slow the other's servers down.
+  const bool started = harness::run_in_workers(
+      input.seeds, options.real ? 1 : options.jobs,
+      [&](std::uint64_t seed) { return harness::encode(run_seed(options, input, seed)); },
+      {.on_result = take,
+       .on_crash =
+           [&](std::uint64_t seed, std::string how) {
+             harness::SeedReport report = harness::report_of_crash(seed, std::move(how));
+             report.crash_signal = signals[seed];
+             campaign.add(std::move(report));
+           },
+       .on_tick =
+           [&] {
+             if (!options.live) progress.show(campaign.size(), campaign.violations());
+           },
+       .enough = [&] { return interruption && interruption->requested(); },
+       .on_signal = [&](std::uint64_t seed, int signal) { signals[seed] = signal; }});
+  totals.seconds = progress.seconds();
+  if (options.live) print_at_once(options, "\n");
+
+  // The handler stays installed after the first signal, because the same signal may arrive again
+  // for the process group.
+  totals.interrupted = interruption && interruption->requested();
+  if (!totals.interrupted) interruption.reset();
+
+  if (!started || (campaign.size() != input.seeds.size() && !totals.interrupted)) {
+    progress.say(fmt::format("only {} of {} seeds were run: no worker process is available",
+                             campaign.size(), input.seeds.size()));
+    return std::nullopt;
+  }
+  campaign.interrupt(input.seeds.size() - campaign.size());
+  return totals;
+}
+
+}  // namespace
+
+std::optional<RunTotals> run_variants(const RunOptions& options, RunInput& input,
+                                      std::optional<Interruption>& interruption) {
+  const auto is_decided = [](const std::optional<RunTotals>& totals) {
+    const ExitCode code = totals ? totals->campaign.exit_code() : ExitCode::internal;
+    return code != ExitCode::ok && code != ExitCode::no_verdict;
+  };
+  if (!input.failure.hash.empty() || input.seeds.size() > 1)
+    input.failure.scenario.retarget_from.reset();
+  const bool catches_ctrl_c = interruption.has_value();
+  std::optional<RunTotals> totals = run_seeds(options, input, interruption);
+  const harness::Scenario saved = input.failure.scenario;
+  if (!saved.retarget_from) return totals;
+  // The file may have been copied from another checkout, and still name that one.
+  for (const harness::ExternalProgram& program :
+       saved.system->hosting().external_programs(saved) | std::views::take(1))
+    fmt::print(stderr, "{} tests: {}\n", input.file,
+               program.description.substr(0, program.description.find('\n')));
+
+  double seconds = totals ? totals->seconds : 0;
+  for (const harness::Scenario& scenario : saved.system->targeting().retargeted(saved)) {
+    if (is_decided(totals)) break;
+    if (catches_ctrl_c && !interruption) interruption.emplace();
+    RunInput variant = input;
+    variant.failure.scenario = scenario;
+    variant.failure.seed = 1;
+    variant.seeds = {1, 1};
+    std::optional<RunTotals> of_variant = run_seeds(options, variant, interruption);
+    if (!of_variant) return std::nullopt;
+
+    seconds += of_variant->seconds;
+    if (of_variant->campaign.exit_code() == ExitCode::no_verdict) continue;
+    input = std::move(variant);
+    totals.emplace(
+        RunTotals{harness::Campaign(input.failure.scenario), seconds, of_variant->interrupted});
+    if (of_variant->campaign.size() > 0) totals->campaign.add(of_variant->campaign.report(1));
+    totals->answers = std::move(of_variant->answers);
+    totals->campaign.interrupt(1 - totals->campaign.size());
+  }
+  return totals;
+}
+
+}  // namespace faultline::cli
