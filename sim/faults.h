@@ -64,6 +64,13 @@ struct FaultEvent {
   std::string detail{};
 };
 
+/// When one direction between two machines was last in use. It shows whether a fault of that link
+/// has met any traffic.
+struct LinkUse {
+  Time packet = Time::min();          // A packet was sent, or was due to arrive.
+  Time short_transfer = Time::min();  // A read or a write was cut short.
+};
+
 class FaultLog {
  public:
   /// Records a fault. Returns: its index, for finish().

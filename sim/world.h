@@ -150,8 +150,8 @@ class World {
   /// Holds back the next request that matches `rule`, or its response, until release().
   Hold hold_next(HoldRule rule);
   void release(Hold hold);
-  /// Breaks all connections between two nodes.
-  void reset_connections(NodeId a, NodeId b);
+  /// Breaks all connections between two nodes. Returns: whether one of them was open.
+  bool reset_connections(NodeId a, NodeId b);
   /// The network forgets all connections between two nodes: both ends stay open and nothing passes.
   void forget_connections(NodeId a, NodeId b);
 
@@ -223,6 +223,11 @@ class World {
   /// scheduled.
   void reseed(std::uint64_t seed);
   const FaultLog& faults() const;
+  LinkUse use_of(NodeId from, NodeId to) const;
+  /// Returns whether packets wait for this link to open, or for their receiver's power.
+  bool holds_back(NodeId from, NodeId to) const;
+  /// Returns when an operation of the node's disk last began or was due, or Time::min().
+  Time last_disk_operation(NodeId node) const;
   std::uint64_t hash() const;
   std::uint64_t event_count() const;
   /// Times in the texts of events count from `begin`, and not from the start of the run.

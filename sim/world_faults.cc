@@ -177,9 +177,17 @@ void World::swizzle(const std::vector<NodeId>& nodes, Duration over) {
   }
 }
 
-void World::reset_connections(NodeId a, NodeId b) {
+bool World::reset_connections(NodeId a, NodeId b) {
   state_->kernel.fault(FaultKind::reset, a, b, now());
-  state_->internet.reset_connections(a, b);
+  return state_->internet.reset_connections(a, b);
+}
+
+LinkUse World::use_of(NodeId from, NodeId to) const { return state_->internet.use_of(from, to); }
+bool World::holds_back(NodeId from, NodeId to) const {
+  return state_->internet.holds_back(from, to);
+}
+Time World::last_disk_operation(NodeId node) const {
+  return state_->node(node).disk().last_operation();
 }
 
 void World::forget_connections(NodeId a, NodeId b) { state_->internet.forget_connections(a, b); }

@@ -79,6 +79,7 @@ std::uint32_t SimDisk::submit(Operation&& operation, const Delay& time, std::uin
   operation.waited_for = true;
   operation.waiter = Fiber::current();
   operations_[slot] = std::move(operation);
+  last_operation_ = kernel_.now;
 
   Duration takes = time.sample(random_.time) * slowness_;
   if (fails(options_.stall, random_.stall)) {
@@ -154,6 +155,7 @@ void SimDisk::release(std::uint32_t slot) {
 void SimDisk::on_done(std::uint32_t slot) {
   Operation& operation = operations_[slot];
   if (!operation.in_use || operation.done || operation.due > kernel_.now) return;
+  last_operation_ = kernel_.now;
   if (kernel_.now < stalled_until_ && !operation.dead)
     return complete_at(slot, stalled_until_, stalled_until_);
   if (!operation.dead) perform(operation);

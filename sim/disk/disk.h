@@ -57,6 +57,8 @@ class SimDisk final : public Disk, public DiskCache {
   // --- for the world ---
   DiskOptions& options() { return options_; }
   void set_slowness(std::uint32_t factor) { slowness_ = factor; }
+  /// Returns when an operation last began, or was due to complete.
+  Time last_operation() const { return last_operation_; }
   /// No operation completes before `until`.
   void stall_until(Time until) {
     catch_up_all();
@@ -219,6 +221,7 @@ class SimDisk final : public Disk, public DiskCache {
   std::vector<std::uint32_t> free_slots_;
   Time names_dirty_since_ = no_deadline;
   Time stalled_until_{};
+  Time last_operation_ = Time::min();
   /// The time at which the device becomes idle. It is used only if the bandwidth is limited.
   Time free_at_{};
   std::uint32_t slowness_ = 1;

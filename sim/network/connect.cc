@@ -57,6 +57,7 @@ Connection& Internet::open_connection(Host& client, NodeId server, const Endpoin
     kernel_.fault(FaultKind::refuse, client.id, server, kernel_.now);
   }
 
+  there.use.packet = kernel_.now;
   kernel_.record(client.id, TraceKind::connect, connection.serial, server.value());
   connect_event(connection, EventKind::connect_arrives,
                 kernel_.now + there.options.latency.sample(there.setup));
@@ -101,6 +102,7 @@ void Internet::on_connect_arrives(std::uint32_t slot, std::uint32_t generation) 
     return;
   }
 
+  for (Pipe& pipe : connection.pipe) pipe.link->use.packet = kernel_.now;
   Half& to = connection.half[1];
   Host& server = host(to.host);
   const bool lost = connection.pipe[0].link->blocked() || connection.pipe[1].link->blocked() ||
@@ -148,6 +150,7 @@ void Internet::on_connect_responds(std::uint32_t slot, std::uint32_t generation)
     return;
   }
 
+  connection.pipe[1].link->use.packet = kernel_.now;
   if (connection.pipe[1].link->blocked()) {
     retry_connect(connection, EventKind::connect_responds);
     return;

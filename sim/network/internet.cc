@@ -159,6 +159,21 @@ void Internet::unblock(NodeId from, NodeId to) {
   }
 }
 
+LinkUse Internet::use_of(NodeId from, NodeId to) const {
+  const auto found = links_.find({from, to});
+  return found == links_.end() ? LinkUse() : found->second->use;
+}
+
+bool Internet::holds_back(NodeId from, NodeId to) const {
+  for (const Connection& connection : connections_) {
+    if (!connection.in_use) continue;
+    for (const Pipe& pipe : connection.pipe) {
+      if (pipe.held && pipe.link->from == from && pipe.link->to == to) return true;
+    }
+  }
+  return false;
+}
+
 void Internet::retransmit(Connection& connection, std::size_t side) {
   Pipe& pipe = connection.pipe[side];
   const LinkOptions& options = pipe.link->options;
@@ -186,15 +201,20 @@ void Internet::retransmit(Connection& connection, std::size_t side) {
   schedule_delivery(connection, side);
 }
 
-void Internet::reset_connections(NodeId a, NodeId b) {
+bool Internet::reset_connections(NodeId a, NodeId b) {
+  bool has_broken_one = false;
   for (Connection& connection : connections_) {
     const bool between = (connection.half[0].host == a && connection.half[1].host == b) ||
                          (connection.half[0].host == b && connection.half[1].host == a);
     if (!connection.in_use || !between || connection.phase == Connection::Phase::connecting)
       continue;
-    for (std::size_t side = 0; side < 2; ++side) break_half(connection, side, true);
+    for (std::size_t side = 0; side < 2; ++side) {
+      has_broken_one |= connection.half[side].attached && !connection.half[side].broken;
+      break_half(connection, side, true);
+    }
     release_if_done(connection);
   }
+  return has_broken_one;
 }
 
 void Internet::forget_connections(NodeId a, NodeId b) {

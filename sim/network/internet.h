@@ -71,9 +71,11 @@ class Internet {
   Link& link(NodeId from, NodeId to);
   void block(NodeId from, NodeId to);
   void unblock(NodeId from, NodeId to);
+  LinkUse use_of(NodeId from, NodeId to) const;
+  bool holds_back(NodeId from, NodeId to) const;
   /// These functions break every connection between two nodes. The first resets the connections.
   /// The second silently drops their traffic, which leaves them half-open.
-  void reset_connections(NodeId a, NodeId b);
+  bool reset_connections(NodeId a, NodeId b);
   void forget_connections(NodeId a, NodeId b);
 
   // --- holds (hold.cc) ---

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "base/random.h"
+#include "sim/faults.h"
 #include "sim/network/connection.h"
 #include "sim/options.h"
 
@@ -41,6 +42,7 @@ struct Link {
   /// The time at which the wire becomes free. It is used only if the bandwidth is limited.
   Time free_at{};
   std::uint64_t connections = 0;
+  LinkUse use{};
 };
 
 }  // namespace faultline::sim

@@ -229,6 +229,7 @@ Result<> SimNetwork::send_datagram(const Datagram& datagram) {
     return Error(Errc::unreachable, "unknown host '" + datagram.peer.host + "'");
 
   Link& link = internet_.link(host_.id, receiver);
+  link.use.packet = internet_.kernel().now;
   std::optional<Host::Inbox>& inbox = internet_.host(receiver).inbox;
   if (link.blocked() || !inbox || inbox->datagrams.size() >= waiting_datagrams_max) return {};
   if (link.options.stall.numerator != 0 && link.setup.chance(link.options.stall)) return {};

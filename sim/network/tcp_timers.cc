@@ -109,6 +109,7 @@ void Internet::repeat_unanswered(Connection& connection, std::size_t side) {
 // Returns whether the peer acknowledges the probe. A machine without that socket sends a reset.
 bool Internet::probe(Connection& connection, std::size_t side) {
   const Half& peer = connection.half[1 - side];
+  for (Pipe& pipe : connection.pipe) pipe.link->use.packet = kernel_.now;
   const bool is_cut = connection.pipe[0].link->blocked() || connection.pipe[1].link->blocked();
   if (connection.forgotten || is_cut || !host(peer.host).up) return false;
 

@@ -28,6 +28,7 @@ std::size_t Internet::write(Connection& connection, std::size_t side,
   if (cut.numerator != 0 && count > 1 && pipe.random.short_write.chance(cut)) {
     count = 1 + pipe.random.short_write.below(count - 1);
     kernel_.faults.count(FaultKind::short_write);
+    pipe.link->use.short_transfer = kernel_.now;
   }
 
   std::uint64_t hash = 0;
@@ -81,6 +82,7 @@ void Internet::forget(Connection& connection) {
 void Internet::send_segment(Connection& connection, std::size_t side, Segment segment,
                             std::uint64_t bytes) {
   Pipe& pipe = connection.pipe[side];
+  pipe.link->use.packet = kernel_.now;
   segment.arrives = pipe.link->arrival(pipe, kernel_.now, bytes);
   pipe.segments.push(segment);
   if (connection.half[side].timed) expect_acknowledgement(connection, side);
@@ -111,6 +113,7 @@ void Internet::on_deliver(std::uint32_t target, std::uint32_t generation) {
   }
 
   if (pipe.holds > 0) return;
+  pipe.link->use.packet = kernel_.now;
   if (pipe.link->blocked() || !host(to.host).up) {
     pipe.held = true;
     return;
@@ -197,6 +200,7 @@ std::size_t Internet::read(Connection& connection, std::size_t side, MutableByte
   if (cut.numerator != 0 && count > 1 && pipe.random.short_read.chance(cut)) {
     count = 1 + pipe.random.short_read.below(count - 1);
     kernel_.faults.count(FaultKind::short_read);
+    pipe.link->use.short_transfer = kernel_.now;
   }
 
   pipe.bytes.take(buffer.first(count));
@@ -204,6 +208,7 @@ std::size_t Internet::read(Connection& connection, std::size_t side, MutableByte
   kernel_.record(connection.half[side].host, TraceKind::read, connection.serial, count);
   if (connection.pipe[side].link->blocked()) {
     pipe.acknowledgement_held = true;
+    connection.pipe[side].link->use.packet = kernel_.now;
   } else {
     acknowledge(connection, 1 - side);
   }
