@@ -74,6 +74,10 @@ class ApplicationsDeployment final : public Deployment {
                applications_ ? applications_->failure() : std::nullopt};
     if (!end.failure && !refusal_.empty())
       end.failure = {RunFailure::Cause::application, {Errc::invalid_argument, refusal_}};
+    for (const TracedApp& one : end.applications) {
+      for (const std::string& id : one.trace.idle_faults)
+        std::erase(run_.result.effective_faults, id);
+    }
     on_end_(run_, end);
   }
 

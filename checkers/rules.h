@@ -242,6 +242,7 @@ inline constexpr std::string_view bound_exceeded = "bound-exceeded";
 inline constexpr std::string_view property_violated = "property-violated";
 inline constexpr std::string_view property_not_checked = "property-not-checked";
 inline constexpr std::string_view not_checked = "not-checked";
+inline constexpr std::string_view clients_not_checked = "clients-not-checked";
 inline constexpr std::string_view not_performed = "not-performed";
 inline constexpr std::string_view vacuous = "vacuous";
 

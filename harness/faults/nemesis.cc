@@ -58,22 +58,6 @@ void add_to_disk(sim::DiskOptions& disk, const FaultSpec& fault, std::uint64_t f
   }
 }
 
-/// Returns what the simulator records when a fault of this kind hits an operation of a disk.
-std::optional<sim::FaultKind> effect_on_operation(FaultKind kind) {
-  switch (kind) {
-    case FaultKind::sync_error: return sim::FaultKind::sync_error;
-    case FaultKind::write_error: return sim::FaultKind::write_error;
-    case FaultKind::read_error: return sim::FaultKind::read_error;
-    case FaultKind::metadata_error: return sim::FaultKind::metadata_error;
-    case FaultKind::latent_sector_error: return sim::FaultKind::latent_error;
-    case FaultKind::misdirected_write: return sim::FaultKind::misdirected_write;
-    case FaultKind::lost_write: return sim::FaultKind::lost_write;
-    case FaultKind::lying_flush: return sim::FaultKind::lying_sync;
-    case FaultKind::disk_full: return sim::FaultKind::no_space;
-    default: return std::nullopt;
-  }
-}
-
 void add_to_link(sim::LinkOptions& link, const FaultSpec& fault) {
   const Ratio share = fault.share.value_or(Ratio{1, 1});
   switch (fault.kind) {
@@ -236,17 +220,6 @@ std::optional<std::string> Nemesis::why_missed(const std::string& id) const {
   return "it was still waiting for '" + (fault->when.empty() ? fault->node : fault->when) + "'";
 }
 
-bool Nemesis::hit_no_operation(const std::string& id) const {
-  const auto fault = std::ranges::find(scenario_.faults, id, &FaultSpec::id);
-  const Active& active = active_.at(static_cast<std::size_t>(fault - scenario_.faults.begin()));
-  ENSURE(active.has_begun);
-  const std::optional<sim::FaultKind> effect = effect_on_operation(fault->kind);
-  return effect && std::ranges::none_of(world_.faults().events(), [&](const sim::FaultEvent& hit) {
-           return hit.kind == *effect && hit.start >= active.began_at &&
-                  hit.start <= active.ended_at && affected(active, world_.name_of(hit.node));
-         });
-}
-
 void Nemesis::inject_on(std::size_t index, const std::vector<std::string>& names) {
   const FaultSpec& fault = scenario_.faults[index];
   if (!may_begin(fault)) return;
@@ -258,6 +231,7 @@ void Nemesis::inject_on(std::size_t index, const std::vector<std::string>& names
   for (const std::string& name : names) {
     if (!inject_on(fault, name, active)) continue;
     active.nodes.push_back(name);
+    active.has_met_process |= world_.is_running(id_of(name));
     if (!on_injection_) continue;
     // A report names the nodes that had the peer's role, and the threads that were drawn.
     FaultSpec resolved = fault;
@@ -277,7 +251,10 @@ void Nemesis::inject_on(std::size_t index, const std::vector<std::string>& names
     }
   }
 
-  if (!fault.lasts) return;
+  if (!fault.lasts) {
+    active.missed_at_end = missing_effect(index);
+    return;
+  }
   in_force_.push_back(index);
   apply_states(fault.kind);
   world_.schedule(after(world_.now(), fault.lasts->low), [this, index] { end(index); });
@@ -322,7 +299,7 @@ NodeNames Nemesis::nodes_called(const std::string& word) const {
 
 void Nemesis::end(std::size_t index) {
   if (std::erase(in_force_, index) == 0) return;
-  active_[index].ended_at = world_.now();
+  active_[index].missed_at_end = missing_effect(index);
   const FaultSpec& fault = scenario_.faults[index];
   if (has_episodes(scenario_)) {
     for (Interval& one : unlisted_) {
@@ -391,8 +368,10 @@ bool Nemesis::inject_on(const FaultSpec& fault, const std::string& name, Active&
       for (std::int64_t i = 0; i < fault.count->low; ++i) any = world_.rot(node, fault.path) || any;
       return any;
     }
-    case FaultKind::hold_request:
-    case FaultKind::hold_response: return true;
+    case FaultKind::hold_request: return true;
+    case FaultKind::hold_response:
+      active.blocked.push_back({peers_of(fault, active, name), {node}, /*has_way_back=*/false});
+      return true;
     case FaultKind::clock_step: world_.step_wall_clock(node, fault.by->low); return true;
     default: return hit_links(fault, name, active);
   }
@@ -404,12 +383,9 @@ bool Nemesis::hit_links(const FaultSpec& fault, const std::string& name, Active&
   if (info_of(fault.kind).takes_peer && peers_of(fault, active, name).empty()) return false;
 
   switch (fault.kind) {
-    case FaultKind::partition:
-      active.partitions.push_back(world_.partition({node}, peers_of(fault, active, name)));
-      return true;
+    case FaultKind::partition: cut({{node}, peers_of(fault, active, name)}, active); return true;
     case FaultKind::one_way_partition:
-      active.partitions.push_back(
-          world_.partition({node}, peers_of(fault, active, name), sim::Direction::one_way));
+      cut({{node}, peers_of(fault, active, name), /*has_way_back=*/false}, active);
       return true;
     case FaultKind::split:
     case FaultKind::bridge: return split(fault, name, active);
@@ -418,16 +394,18 @@ bool Nemesis::hit_links(const FaultSpec& fault, const std::string& name, Active&
         world_.clog(node, peer);
         world_.clog(peer, node);
       }
+      active.blocked.push_back({{node}, peers_of(fault, active, name)});
       return true;
     case FaultKind::swizzle: {
       std::vector<sim::NodeId> all;
       for (const auto& [other, id] : nodes_) all.push_back(id);
       world_.swizzle(all, fault.lasts->low);
+      active.blocked.push_back({all, all});
       return true;
     }
     case FaultKind::reset:
       for (const sim::NodeId peer : peers_of(fault, active, name))
-        world_.reset_connections(node, peer);
+        active.has_broken_connection |= world_.reset_connections(node, peer);
       return world_.is_running(node);
     case FaultKind::half_open:
       for (const sim::NodeId peer : peers_of(fault, active, name))
@@ -435,6 +413,12 @@ bool Nemesis::hit_links(const FaultSpec& fault, const std::string& name, Active&
       return world_.is_running(node);
     default: return true;
   }
+}
+
+void Nemesis::cut(Links links, Active& active) {
+  active.partitions.push_back(world_.partition(
+      links.from, links.to, links.has_way_back ? sim::Direction::both : sim::Direction::one_way));
+  active.blocked.push_back(std::move(links));
 }
 
 bool Nemesis::separate(const NodeGroups& stated, Active& active) {
@@ -450,8 +434,7 @@ bool Nemesis::separate(const NodeGroups& stated, Active& active) {
       }
     }
     if (members.empty()) continue;
-    for (const std::vector<sim::NodeId>& earlier : groups)
-      active.partitions.push_back(world_.partition(earlier, members));
+    for (const std::vector<sim::NodeId>& earlier : groups) cut({earlier, members}, active);
     groups.push_back(std::move(members));
   }
   return groups.size() > 1;
@@ -473,7 +456,7 @@ bool Nemesis::split(const FaultSpec& fault, const std::string& name, Active& act
     right.push_back(left.back());
     left.pop_back();
   }
-  active.partitions.push_back(world_.partition(left, right));
+  cut({left, right}, active);
   return true;
 }
 

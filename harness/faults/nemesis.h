@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/probe.h"
@@ -73,9 +74,11 @@ class Nemesis {
 
   /// Returns why the fault with this id has not begun, or nothing if it has.
   std::optional<std::string> why_missed(const std::string& id) const;
-  /// Returns whether the fault acts only on operations of a disk, and has hit none on its nodes
-  /// while it lasted. A broker that does not sync never meets a sync_error. Requires: it has begun.
-  bool hit_no_operation(const std::string& id) const;
+  /// Returns why the fault with this id has affected nothing, or nothing if it has had an effect.
+  /// Requires: it has begun.
+  std::optional<std::string> why_idle(const std::string& id) const;
+  /// Returns the ids of the faults that have begun and affected something.
+  std::vector<std::string> effective_faults() const;
 
   /// The active period of a fault that the simulator does not record itself.
   struct Interval {
@@ -95,6 +98,12 @@ class Nemesis {
     std::int64_t factor = 1;
     std::int64_t ppm = 0;
   };
+  /// The links from each node of `from` to each node of `to`.
+  struct Links {
+    std::vector<sim::NodeId> from;
+    std::vector<sim::NodeId> to;
+    bool has_way_back = true;
+  };
   struct Active {
     std::int64_t probes_reached = 0;
     std::vector<std::string> nodes;  // The nodes that the fault hit.
@@ -103,7 +112,11 @@ class Nemesis {
     bool has_begun = false;
     std::string threads;  // Those that a late_thread has hit last.
     Time began_at{};
-    Time ended_at = no_deadline;
+    std::vector<Links> blocked;  // The links that the fault has cut.
+    bool has_met_process = false;
+    bool has_broken_connection = false;
+    /// The result of missing_effect() at the fault's end. It is empty until then.
+    std::optional<std::string_view> missed_at_end;
     std::vector<sim::NetworkPartition> partitions;
     std::optional<sim::Hold> hold;
     /// For disk_full: the bytes in use on each node when the fault began.
@@ -128,6 +141,14 @@ class Nemesis {
   bool inject_on(const FaultSpec& fault, const std::string& name, Active& active);
   bool hit_links(const FaultSpec& fault, const std::string& name, Active& active);
   void hit_server(const FaultSpec& fault, const std::string& name);
+  void cut(Links links, Active& active);
+  // fault_effects.cc
+  std::string_view missing_effect(std::size_t index) const;
+  bool has_caused(const Active& active,
+                  const std::function<bool(const sim::FaultEvent&)>& is_effect) const;
+  bool has_met_process(const Active& active) const;
+  bool has_blocked_packet(const Active& active) const;
+  bool has_used_link(const FaultSpec& fault, const Active& active, Time sim::LinkUse::* use) const;
   // operator_faults.cc
   bool begin_operator_fault(const FaultSpec& fault, const std::string& name, Active& active);
   void replace_directory(const FaultSpec& fault, const std::string& name,

@@ -41,6 +41,15 @@ std::string RunResult::history_text() const {
   return described.history_text();
 }
 
+const Exemption* RunResult::unchecked_clients() const {
+  if (outcome != Outcome::valid ||
+      std::ranges::contains(sampled.tolerate, checkers::anomaly::clients_not_checked))
+    return nullptr;
+  const Exemption* stated = find_exemption(exemptions, Exemption::Kind::clients_unchecked);
+  return stated != nullptr ? stated
+                           : find_exemption(exemptions, Exemption::Kind::beyond_fault_model);
+}
+
 std::uint64_t RunResult::metric(std::string_view id) const {
   const auto found = std::ranges::find(metrics, id, &Metric::id);
   return found == metrics.end() ? 0 : found->count;

@@ -76,11 +76,11 @@ inline constexpr std::string_view linearizability_noun = "operations checked for
 struct RunResult {
   /// `vacuous` means that no violation was found, but the run did too little to prove anything.
   /// `unknown` means that none was found, but one of the checks could not be made.
-  enum class Outcome : std::uint8_t { valid, safety, liveness, internal, vacuous, unknown };
+  enum class Outcome : std::uint8_t { unknown, valid, safety, liveness, internal, vacuous };
 
   // The harness fills in these fields.
   std::uint64_t seed = 0;
-  Outcome outcome = Outcome::valid;
+  Outcome outcome = Outcome::unknown;
   /// All findings that are failures, with causes before their consequences.
   std::vector<checkers::Finding> findings;
   /// A count for every anomaly that occurred, including tolerated ones.
@@ -90,6 +90,9 @@ struct RunResult {
   std::vector<FaultCount> ordered;  // The counts of the scenario's faults, by kind.
   /// The counts of low-level simulator faults that the scenario's faults caused, by kind.
   std::vector<FaultCount> faults;
+  /// The ids of the scenario's faults that have affected something.
+  std::vector<std::string> effective_faults;
+  bool has_chaos = false;  // See SampledScenario.
   std::vector<checkers::FaultInterval> fault_times;
   std::uint64_t hash = 0;
   std::uint64_t events = 0;
@@ -135,6 +138,11 @@ struct RunResult {
   const checkers::LogHistory* log_history() const { return is_log ? &history : nullptr; }
   /// Returns the findings that report lost records but are not failures.
   std::vector<checkers::Finding> tolerated_losses() const;
+  /// Returns the exemption that leaves a run without a finding without a verdict too, or nullptr.
+  /// The scenario can accept that by tolerating `clients-not-checked`.
+  const Exemption* unchecked_clients() const;
+  /// Returns `outcome`, or `unknown` if there are unchecked_clients().
+  Outcome verdict() const { return unchecked_clients() != nullptr ? Outcome::unknown : outcome; }
   /// Returns 0 if there is no such counter.
   std::uint64_t metric(std::string_view id) const;
 };

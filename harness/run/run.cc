@@ -431,9 +431,11 @@ void Run::measure_faults() {
   for (const auto& [id, words] : sampled_.stated_faults) {
     if (std::optional<std::string> why = nemesis_->why_missed(id))
       result.omissions.push_back({words + " was not injected", *std::move(why)});
-    else if (nemesis_->hit_no_operation(id))
-      result.omissions.push_back({words + " had no effect", "it hit no operation of the disk"});
+    else
+      begun_faults_[id] = nemesis_->why_idle(id).value_or("it hit no request or record");
   }
+  result.effective_faults = nemesis_->effective_faults();
+  result.has_chaos = sampled_.has_chaos;
   for (const auto& [kind, count] : nemesis_->begun())
     result.ordered.push_back({std::string(info_of(kind).name), count});
   for (std::size_t i = 0; i < sim::fault_kinds; ++i) {
@@ -443,7 +445,27 @@ void Run::measure_faults() {
   }
 }
 
+// `app` saves a failure with all faults of its run, so only one of those has to have an effect.
+void Run::report_idle_faults() {
+  if (scenario.retarget_from && !result.effective_faults.empty()) return;
+  const std::set<std::string> effective(result.effective_faults.begin(),
+                                        result.effective_faults.end());
+  for (const auto& [id, words] : sampled_.stated_faults) {
+    if (begun_faults_.contains(id) && !effective.contains(id))
+      result.omissions.push_back({words + " had no effect", begun_faults_.at(id)});
+  }
+}
+
+// A system need not count what it examines. But if it does, a count must be above 0.
+bool Run::has_applied_no_rule() const {
+  const auto is_idle = [](const auto& counted) { return counted.second == 0; };
+  return !counted_.empty() && std::ranges::all_of(counted_, is_idle) &&
+         std::ranges::all_of(result.examined,
+                             [](const checkers::Examined& set) { return set.count == 0; });
+}
+
 RunResult Run::conclude() {
+  report_idle_faults();
   if (!is_set_up_ && deployment_ != nullptr && broken_.empty())
     report({.anomaly = std::string(checkers::anomaly::vacuous),
             .sentence = "the system did not become ready"});
@@ -459,6 +481,9 @@ RunResult Run::conclude() {
     report({.anomaly = std::string(checkers::anomaly::vacuous),
             .sentence = "no episode began, because there is no fault for one"});
   }
+  if (is_set_up_ && broken_.empty() && result.log.vacuity.operations == 0 && has_applied_no_rule())
+    report({.anomaly = std::string(checkers::anomaly::vacuous),
+            .sentence = "no rule was applied to anything"});
 
   for (auto& [rank, rule] : broken_) {
     std::ranges::move(rule.counts, std::back_inserter(result.counts));

@@ -196,6 +196,8 @@ class Run {
   void schedule_branches();
   void take(const Branch& branch);
   void measure_faults();
+  void report_idle_faults();
+  bool has_applied_no_rule() const;
   void report_history();
   void check_property_commands();
 
@@ -211,6 +213,8 @@ class Run {
   std::map<std::size_t, Broken> broken_;  // The findings, keyed by the rank of their rule.
   std::vector<std::pair<const checkers::RuleSet*, std::uint64_t>> counted_;
   std::map<std::string_view, std::uint64_t> skipped_;
+  /// For each [[fault]] that has begun, by id: what it has missed if it has had no effect.
+  std::map<std::string, std::string> begun_faults_;
   std::optional<CountersNearLimits> counters_;
   Time began_{};
   Duration workload_length_ = scenario.duration;

@@ -52,6 +52,7 @@ class FaultSampler {
     for (const auto& [name, family] : scenario_.chaos.families) {
       if (sampled_.stays(SwarmGroup::chaos, "chaos." + name)) families.emplace_back(name, family);
     }
+    sampled_.has_chaos = !families.empty() && scenario_.chaos.intensity.numerator > 0;
     if (has_episodes(scenario_)) {
       sample_episodes(std::move(families));
     } else {

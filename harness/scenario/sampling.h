@@ -28,6 +28,7 @@ struct SampledScenario {
   std::vector<std::string> fault_ids{};
   /// The id and a description of each [[fault]], including those that have no target in this seed.
   std::vector<std::pair<std::string, std::string>> stated_faults{};
+  bool has_chaos = false;  // Whether a family of [chaos] is on in this seed.
   /// If `swarm` had "clients", the scenario with all of them.
   std::optional<Scenario> with_all_clients{};
 
