@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <queue>
 #include <tuple>
+#include <utility>
 
 #include "base/random.h"
 #include "checkers/flat_index.h"
@@ -109,6 +110,7 @@ class Visited {
 
     const std::uint32_t first = index_.find(hash, same);
     for (std::uint32_t row = first; row != no_row; row = entries_[row].next) {
+      ++comparisons_;
       if (lists.contains(used, entries_[row].used)) return false;
       if (lists.contains(entries_[row].used, used)) {
         entries_[row].used = used;
@@ -128,6 +130,10 @@ class Visited {
     return true;
   }
 
+  // Returns the work of the lookups since the last call. Many indefinite operations make the lists
+  // of entries long, and the lookups then take most of the time. A short list costs nothing.
+  std::uint64_t take_steps() { return std::exchange(comparisons_, 0) / comparisons_per_step; }
+
   std::size_t size() const { return entries_.size(); }
   std::size_t bytes() const {
     return entries_.capacity() * sizeof(Entry) + placed_.capacity() * sizeof(std::uint64_t) +
@@ -143,7 +149,10 @@ class Visited {
     std::uint32_t next;  // The next entry that differs only in `used`.
   };
 
+  static constexpr std::uint64_t comparisons_per_step = 4;
+
   std::size_t words_;
+  std::uint64_t comparisons_ = 0;
   std::vector<Entry> entries_;
   std::vector<std::uint64_t> placed_;  // Each entry has `words_` words in this array.
   FlatIndex index_;
@@ -413,7 +422,7 @@ class Search {
 
     frames_.push_back(start);
     while (!frames_.empty()) {
-      if (!budget_.spend(std::exchange(steps_, 0) + 1, bytes())) {
+      if (!budget_.spend(std::exchange(steps_, 0) + visited_.take_steps() + 1, bytes())) {
         keep_longest(frames_.back().level);
         return Outcome::unknown;
       }

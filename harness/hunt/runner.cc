@@ -75,6 +75,10 @@ harness::RunOptions watched(Coverage& coverage) {
     ::setitimer(ITIMER_VIRTUAL, &cpu_limit, nullptr);
     earlier(run, deployment);
   };
+  options.on_checker = [](bool is_checking) {
+    static constexpr itimerval no_limit{};
+    ::setitimer(ITIMER_VIRTUAL, is_checking ? &no_limit : &cpu_limit, nullptr);
+  };
   return options;
 }
 

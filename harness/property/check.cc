@@ -43,15 +43,20 @@ void leave_test_framework() {
 }
 
 /// Returns the failure message for one seed, or an empty string if the seed passes. The message is
-/// prefixed with 'm' for a misuse, or 'p' for a failure of the predicate.
+/// prefixed with 'm' for a misuse or a run without a verdict, or 'p' for a failure of the
+/// predicate.
 std::string complaint_about(const Scenario& scenario, std::uint64_t seed) {
   const harness::RunResult run = harness::run_scenario(scenario, seed);
   // Any other finding counts only if the predicate has recorded operations.
-  const auto found = std::ranges::find_if(run.findings, [&](const checkers::Finding& finding) {
-    return finding.anomaly == harness::failure::predicate || !run.objects.empty();
-  });
-  if (found == run.findings.end()) return {};
-  return (found->variant == misuse ? "m" : "p") + to_text(found->sentence, run.history.names);
+  std::string unchecked;
+  for (const checkers::Finding& finding : run.findings) {
+    if (finding.anomaly != harness::failure::predicate && run.objects.empty()) continue;
+    const std::string text = to_text(finding.sentence, run.history.names);
+    if (finding.anomaly != checkers::anomaly::not_checked)
+      return (finding.variant == misuse ? "m" : "p") + text;
+    unchecked = "m" + text;
+  }
+  return unchecked;
 }
 
 struct SeedSearch {

@@ -126,7 +126,10 @@ class LinearizableHistory {
       names.processes[operation.process] = shown_[operation.source].lane;
     const bool is_tolerated =
         std::ranges::count(run_.scenario.tolerate, checkers::anomaly::not_linearizable) > 0;
-    run_.report(to_verdict(linearizability::check(model_, possible), is_tolerated, names));
+    run_.check_within_limit(possible.size(), [&](const linearizability::Options& limits) {
+      run_.report(
+          to_verdict(linearizability::check(model_, possible, limits), is_tolerated, names));
+    });
   }
 
   // Sums metrics with the same id, because a run may have several histories.

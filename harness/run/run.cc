@@ -20,6 +20,10 @@ constexpr Duration wait_step = 20ms;
 constexpr Duration invariant_background = 5s;
 // This many findings of each rule are reported in full. The others are only counted.
 constexpr std::size_t findings_spelled_out = 8;
+// The steps of a search for a linearization. An easy history needs a few for each operation, and a
+// hard one uses up this limit in some seconds.
+constexpr std::uint64_t search_steps_base = 20'000'000;
+constexpr std::uint64_t search_steps_per_operation = 1'000;
 
 // A run enables half of the buggify sites, and each enabled site fires one time in twenty. That is
 // often enough to coincide with other rare events, and still lets the system make progress.
@@ -177,6 +181,14 @@ void Run::report(const checkers::Verdict& verdict) {
   report({.anomaly = std::string(checkers::anomaly::not_checked), .sentence = verdict.reason});
 }
 
+void Run::check_within_limit(
+    std::uint64_t operations,
+    const std::function<void(const linearizability::Options&)>& check) const {
+  if (options_.on_checker) options_.on_checker(true);
+  check({.steps = search_steps_base + search_steps_per_operation * operations});
+  if (options_.on_checker) options_.on_checker(false);
+}
+
 void Run::check_history() {
   if (std::exchange(has_checked_history_, true)) return;
   checkers::Guarantees& guarantees = result.guarantees;
@@ -194,7 +206,10 @@ void Run::check_history() {
   if (!is_set_up_) guarantees.incomplete = "the system did not become ready";
   result.history.faults = result.fault_times;
 
-  Result<checkers::Verdict> verdict = checkers::check_history(result.client_history());
+  Result<checkers::Verdict> verdict = Error(Errc::internal);
+  check_within_limit(result.operations.size(), [&](const linearizability::Options& limits) {
+    verdict = checkers::check_history(result.client_history(), limits);
+  });
   if (verdict) {
     result.log = *std::move(verdict);
   } else {

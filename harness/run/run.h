@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "base/counter.h"
+#include "checkers/linearizability/result.h"
 #include "harness/faults/nemesis.h"
 #include "harness/run/event_log.h"
 #include "harness/run/result.h"
@@ -56,6 +57,9 @@ struct RunOptions {
 
   /// If set, this function is called in place of System::deploy().
   std::function<std::unique_ptr<Deployment>(Run& run)> deploy{};
+  /// Called with true when a checker begins, and with false when it has ended. A checker has a
+  /// limit of its own (Run::check_within_limit()), so a watchdog must leave it alone.
+  std::function<void(bool is_checking)> on_checker{};
   /// Receives each single finding that is passed to Run::report().
   std::function<void(const checkers::Finding& finding)> on_finding{};
 };
@@ -161,6 +165,10 @@ class Run {
   /// Puts the verdict on `result.client_history()` into `result.log`, which conclude() reports.
   /// A deployment calls this only if it needs the verdict. Requires: the history is complete.
   void check_history();
+  /// Calls `check` with the limits for a search over this many operations. The limit counts steps,
+  /// so a seed has the same verdict on every machine. A search that reaches it has no verdict.
+  void check_within_limit(std::uint64_t operations,
+                          const std::function<void(const linearizability::Options&)>& check) const;
 
   /// The times in which a test has sent a request that is known to make servers log an exception.
   std::vector<Range<Time>> provoked_mistakes;
