@@ -70,6 +70,15 @@ void Conclusion::add(Part part) {
   parts_.push_back(std::move(part));
 }
 
+void Conclusion::add_all(const std::string& name, const Conclusion& inner) {
+  ENSURE(answered_ < asked_);
+  ++answered_;
+  for (Part& part : inner.parts()) {
+    part.name = name + ": " + part.name;
+    parts_.push_back(std::move(part));
+  }
+}
+
 void Conclusion::add_further(Part part) { parts_.push_back(std::move(part)); }
 
 void Conclusion::interrupt() { is_interrupted_ = true; }

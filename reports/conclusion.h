@@ -36,6 +36,8 @@ enum class Outcome : std::uint8_t {
 };
 
 ExitCode exit_code_of(Outcome outcome);
+/// Returns whether something has gone wrong. An interruption is neither that nor a success.
+constexpr bool is_failure(Outcome outcome) { return outcome < Outcome::interrupted; }
 /// Returns the name in JSON, such as "tested-nothing".
 std::string_view id_of(Outcome outcome);
 /// Returns the first words of a headline, such as "tested nothing".
@@ -76,6 +78,9 @@ class Conclusion {
 
   /// Adds one of the parts that were asked for. Requires: one is still missing.
   void add(Part part);
+  /// Adds the parts of `inner` as one of the parts that were asked for, with `name` before their
+  /// names. Requires: one is still missing.
+  void add_all(const std::string& name, const Conclusion& inner);
   /// Adds a part that was not counted in advance, such as a finding or a condition on all parts.
   /// It can make the outcome worse, but it replaces no missing part.
   void add_further(Part part);

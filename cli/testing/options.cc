@@ -119,10 +119,10 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
   sub->footer(
       "Exit status: 0 as expected, 1 safety violated, an expected failure did not occur, or "
       "nothing tested, 2 bad usage or file,\n"
-      "3 liveness violated (no progress), 4 not deterministic, 5 internal error (a crash among "
-      "them),\n"
-      "6 no verdict: the history or a property was not checked, or a saved fault can no longer be "
-      "injected,\n"
+      "3 liveness violated (no progress), 4 not deterministic, 5 a crash, or an output that was "
+      "not written,\n"
+      "6 no verdict: the clients, the history or a property were not checked, or a saved fault can "
+      "no longer be injected,\n"
       "130 interrupted with no failure so far.");
   sub->callback([&, sub] {
     if (options.scenarios.empty() && !options.list) throw CLI::RequiredError("SCENARIO");

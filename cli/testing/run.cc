@@ -6,10 +6,10 @@
 #include <cstdio>
 #include <memory>
 #include <nlohmann/json.hpp>
-#include <optional>
 #include <utility>
 
 #include "cli/common/colour.h"
+#include "cli/common/conclude.h"
 #include "cli/common/interruption.h"
 #include "cli/testing/run_findings.h"
 #include "cli/testing/run_input.h"
@@ -23,192 +23,192 @@
 #include "harness/report/index.h"
 #include "harness/report/real_run.h"
 #include "harness/run/run.h"
+#include "reports/conclusion.h"
 #include "reports/json_text.h"
 #include "reports/text.h"
 
 namespace faultline::cli {
 namespace {
 
-ExitCode trace_seed(const RunOptions& options, const harness::Scenario& scenario,
-                    std::uint64_t seed) {
-  const Result<> written = harness::in_own_process([&] {
-    return harness::write_trace(options.trace,
-                                harness::run_scenario(scenario, seed, {.keep_trace = true}).trace);
+Result<> trace_seed(const RunOptions& options, const RunInput& input) {
+  return harness::in_own_process([&] {
+    return harness::write_trace(
+        options.trace,
+        harness::run_scenario(input.failure.scenario, input.seeds.first, {.keep_trace = true})
+            .trace);
   });
-  if (written) return ExitCode::ok;
-  std::fprintf(stderr, "no trace: %s\n", written.error().detail.c_str());
-  return ExitCode::internal;
 }
 
 bool has_campaign_report(const RunOptions& options, const RunInput& input) {
   return !options.out.empty() && input.seeds.size() > 1;
 }
 
-Result<> save_campaign(const RunOptions& options, const RunInput& input, const RunTotals& totals,
-                       bool is_one_of_several) {
-  reports::Overview overview =
-      totals.campaign.overview(totals.seconds, command_for(options, input.file, "SEED"));
+void save_campaign(const RunOptions& options, const RunInput& input, const RunTotals& totals,
+                   bool is_one_of_several, reports::Conclusion& conclusion) {
+  reports::Overview overview = totals.campaign.overview(conclusion, totals.seconds,
+                                                        command_for(options, input.file, "SEED"));
   // Files in different folders may have the same name.
   if (is_one_of_several) overview.name = input.file;
-  return harness::save_overview(options.out, overview);
+  conclusion.record_output("--out", harness::save_overview(options.out, overview));
 }
 
 // Writes index.html and returns a row with its path or the error. Call this after the reports are
-// written, because the page links to them. `saved` is the result of save_campaign().
-reports::Row write_campaign_report(const RunOptions& options, const Result<>& saved) {
-  const Result<> written = saved ? harness::write_index(options.out) : saved;
+// written, because the page links to them.
+reports::Row write_campaign_report(const RunOptions& options, reports::Conclusion& conclusion) {
+  const Result<> written = harness::write_index(options.out);
+  conclusion.record_output("--out", written);
   return {written ? "campaign" : "no report",
           written ? options.out + "/index.html" : written.error().detail};
 }
 
-std::vector<reports::TestCase> cases_of(const RunOptions& options, const RunInput& input,
-                                        const harness::Campaign& campaign) {
-  return campaign.test_cases(
-      input.file, [&](std::uint64_t seed) { return command_for(options, input.file, seed); });
+// The verdict is yellow for an expected failure or a loss.
+std::string verdict_line(const RunOptions& options, const reports::Conclusion& conclusion,
+                         const harness::Campaign& campaign) {
+  return headline_for(stream_for_people(options), conclusion, campaign.seed_to_show() != nullptr) +
+         "\n";
 }
 
-ExitCode run_one(const RunOptions& options, RunInput input) {
+ExitCode run_one(const RunOptions& options, RunInput input, const Interruption& interruption) {
   const harness::Scenario& scenario = input.failure.scenario;
   if (options.live) print_at_once(options, sampled_text(scenario, input.seeds.first) + "\n");
-  std::optional<Interruption> interruption;
-  if (input.seeds.size() > 1 || options.real) interruption.emplace();
-  const std::optional<RunTotals> totals = run_variants(options, input, interruption);
-  if (!totals) return ExitCode::internal;
+  const RunTotals totals = run_variants(options, input, interruption);
+  reports::Conclusion conclusion = conclusion_of(options, input, totals);
 
-  const harness::Campaign& campaign = totals->campaign;
-  print_at_once(options, verdict_line(stream_for_people(options), campaign) + "\n");
-  nlohmann::ordered_json json =
-      options.json ? campaign.json(totals->seconds) : nlohmann::ordered_json();
-  RunFindings findings = findings_of(options, input, *totals);
-  if (options.json) add_findings(findings, json);
+  // A failure is announced before it is investigated, unless a file may yet fail to be written.
+  const bool writes_files =
+      options.shrink || !options.out.empty() || !options.trace.empty() || !options.ci.junit.empty();
+  const bool is_announced = is_failure(conclusion.verdict()) && !writes_files;
+  if (is_announced) print_at_once(options, verdict_line(options, conclusion, totals.campaign));
+
+  RunFindings findings = findings_of(options, input, totals, conclusion);
   RunOutput& output = findings.output;
-  if (has_campaign_report(options, input))
-    output.notes.push_back(
-        write_campaign_report(options, save_campaign(options, input, *totals, false)));
+  if (has_campaign_report(options, input)) {
+    save_campaign(options, input, totals, false, conclusion);
+    output.notes.push_back(write_campaign_report(options, conclusion));
+  }
+  if (!options.trace.empty() && !interruption.requested())
+    conclusion.record_output("--trace", trace_seed(options, input));
+  if (interruption.requested()) conclusion.interrupt();
   if (options.verbose && !options.live && input.seeds.size() == 1)
     output.details.insert(0, "\n" + sampled_text(scenario, input.seeds.first));
 
-  output.print(stream_for_people(options), options.verbose);
-  if (options.json) fmt::print("{}\n", reports::json_text(json, 2));
-
-  if (!options.trace.empty()) {
-    if (const ExitCode traced = trace_seed(options, scenario, input.seeds.first);
-        traced != ExitCode::ok)
-      return traced;
-  }
-  return tell_ci(options.ci, scenario.name, cases_of(options, input, campaign), totals->seconds,
-                 campaign.exit_code());
+  const auto print = [&](const reports::Conclusion& concluded) {
+    if (!is_announced) print_at_once(options, verdict_line(options, concluded, totals.campaign));
+    output.print(stream_for_people(options), options.verbose);
+    if (!options.json) return;
+    nlohmann::ordered_json json = totals.campaign.json(concluded, totals.seconds);
+    add_findings(findings, json);
+    fmt::print("{}\n", reports::json_text(json, 2));
+  };
+  return conclude(std::move(conclusion), options.ci, scenario.name, totals.seconds, print);
 }
 
-// What the JSON of several scenarios says about all of them.
-struct ScenariosSummary {
-  std::vector<std::string> warnings;
-  bool is_violated = false;
-  std::string failure_page;  // The report of the first violation.
-
-  void add(const RunInput& input, const harness::Campaign& campaign, const RunFindings& findings) {
-    for (const std::string& warning : campaign.warnings())
-      warnings.push_back(input.file + ": " + warning);
-    if (is_violated || !campaign.has_unexpected_violation()) return;
-    is_violated = true;
-    failure_page = findings.failure_page;
+// Runs several scenarios. It prints a line for each as soon as it ends. Then it prints the total,
+// and the command that repeats the worst result.
+class SeveralRuns {
+ public:
+  SeveralRuns(const RunOptions& options, const std::vector<RunInput>& inputs)
+      : options_(options), inputs_(inputs), conclusion_(inputs.size(), "scenarios") {
+    for (const RunInput& input : inputs) width_ = std::max(width_, input.file.size());
   }
-};
 
-nlohmann::ordered_json json_of_several(const ScenariosSummary& summary,
-                                       const nlohmann::ordered_json& results,
-                                       std::size_t scenario_count, ExitCode worst) {
-  nlohmann::ordered_json json{{"as_expected", worst == ExitCode::ok},
-                              {"exit_code", static_cast<int>(worst)},
-                              {"violated", summary.is_violated},
-                              {"warnings", summary.warnings},
-                              {"scenarios_not_run", scenario_count - results.size()},
-                              {"scenarios", results}};
-  if (!summary.failure_page.empty()) json["failure"]["report"] = summary.failure_page;
-  return json;
-}
+  ExitCode run(const Interruption& interruption) && {
+    for (const RunInput& input : inputs_) {
+      if (!interruption.requested()) run_next(input, interruption);
+    }
+    if (has_campaign_report(options_, inputs_.front()))
+      print_at_once(options_,
+                    reports::rows_text(std::vector{write_campaign_report(options_, conclusion_)}));
+    if (interruption.requested()) conclusion_.interrupt();
 
-// Prints a line for each scenario as soon as it ends. Then prints the total, and the command that
-// repeats the worst result.
-ExitCode run_several(const RunOptions& options, const std::vector<RunInput>& inputs) {
-  std::FILE* to = stream_for_people(options);
-  std::size_t width = 0;
-  for (const RunInput& input : inputs) width = std::max(width, input.file.size());
+    conclusion_.set_headline(
+        fmt::format("{} of {} scenarios as expected{}{}; {:.1f} s", as_expected_, inputs_.size(),
+                    with_loss_ == 0 ? "" : fmt::format(", {} with loss", with_loss_),
+                    interruption.requested() ? ", interrupted" : "", seconds_));
+    return conclude(std::move(conclusion_), options_.ci, "scenarios", seconds_,
+                    [this](const reports::Conclusion& concluded) { print_total(concluded); });
+  }
 
-  ExitCode worst = ExitCode::ok;
-  std::string command;
-  std::size_t as_expected = 0;
-  std::size_t with_loss = 0;
-  double seconds = 0;
-  std::vector<reports::TestCase> cases;
-  nlohmann::ordered_json all = nlohmann::ordered_json::array();
-  ScenariosSummary summary;
-  Result<> saved;
-  std::optional<Interruption> interruption;
-
-  for (RunInput input : inputs) {
-    interruption.emplace();
-    const std::optional<RunTotals> totals = run_variants(options, input, interruption);
-    if (!totals) return ExitCode::internal;
-
-    const harness::Campaign& campaign = totals->campaign;
-    print_at_once(options,
-                  fmt::format("{:<{}}  {}\n", input.file, width, verdict_line(to, campaign)));
-    nlohmann::ordered_json& json =
-        all.emplace_back(options.json ? campaign.json(totals->seconds) : nlohmann::ordered_json());
-    json["file"] = input.file;
+ private:
+  void run_next(RunInput input, const Interruption& interruption) {
+    const RunTotals totals = run_variants(options_, input, interruption);
+    const harness::Campaign& campaign = totals.campaign;
+    reports::Conclusion own = conclusion_of(options_, input, totals);
     RunFindings findings;
-    if (options.verbose || options.shrink || !options.out.empty() ||
-        !can_replay(input.failure.scenario)) {
-      findings = findings_of(options, input, *totals);
-      if (options.json) add_findings(findings, json);
-      const RunOutput& output = findings.output;
-      if (options.verbose) output.print(to, true);
-      print_at_once(options, options.verbose ? "\n" : reports::rows_text(output.notes));
-    }
+    const bool is_investigated = options_.verbose || options_.shrink || !options_.out.empty() ||
+                                 !can_replay(input.failure.scenario);
+    if (is_investigated) findings = findings_of(options_, input, totals, own);
+    if (has_campaign_report(options_, input)) save_campaign(options_, input, totals, true, own);
+    if (!options_.trace.empty() && !interruption.requested())
+      own.record_output("--trace", trace_seed(options_, input));
 
-    summary.add(input, campaign, findings);
-    if (has_campaign_report(options, input) && saved)
-      saved = save_campaign(options, input, *totals, true);
-    for (reports::TestCase& test : cases_of(options, input, campaign)) {
-      test.name = input.file + ": " + test.name;
-      cases.push_back(std::move(test));
-    }
+    print_at_once(options_, fmt::format("{:<{}}  {}", input.file, width_,
+                                        verdict_line(options_, own, campaign)));
+    if (options_.verbose) findings.output.print(stream_for_people(options_), true);
+    print_at_once(options_, options_.verbose ? "\n" : reports::rows_text(findings.output.notes));
+    if (options_.json) add_json(input, totals, own, findings);
 
-    const ExitCode code = campaign.exit_code();
-    const harness::SeedReport* shown = campaign.seed_to_show();
-    if (is_failure(code) && harness::worse_of(worst, code) != worst)
-      command =
-          command_for_terminal(options, input, shown != nullptr ? shown->seed : input.seeds.first);
-    worst = harness::worse_of(worst, code);
-    as_expected += code == ExitCode::ok ? 1 : 0;
-    with_loss += campaign.impact().any() ? 1 : 0;
-    seconds += totals->seconds;
-
-    if (totals->interrupted) {
-      if (all.size() < inputs.size()) worst = harness::worse_of(worst, ExitCode::interrupted);
-      break;
+    if (is_failure(own.outcome()) && own.outcome() < worst_) {
+      const harness::SeedReport* shown = campaign.seed_to_show();
+      command_ =
+          command_for_terminal(options_, input, shown != nullptr ? shown->seed : input.seeds.first);
+      worst_ = own.outcome();
     }
+    conclusion_.add_all(input.file, own);
+    as_expected_ += own.outcome() == reports::Outcome::passed ? 1 : 0;
+    with_loss_ += campaign.impact().any() ? 1 : 0;
+    seconds_ += totals.seconds;
   }
 
-  if (has_campaign_report(options, inputs.front()))
-    print_at_once(options, reports::rows_text(std::vector{write_campaign_report(options, saved)}));
-  Colour colour = worst == ExitCode::ok && with_loss == 0 ? Colour::green : Colour::yellow;
-  if (is_failure(worst)) colour = Colour::red;
-  fmt::print(to, "\n{}{}{}; {:.1f} s\n",
-             coloured(to, colour,
-                      fmt::format("{} of {} scenarios as expected", as_expected, inputs.size())),
-             with_loss == 0 ? "" : fmt::format(", {} with loss", with_loss),
-             interruption ? ", interrupted" : "", seconds);
-  if (!command.empty())
-    fmt::print(to, "To {}:\n{}\n",
-               options.real ? "run the worst one again" : "replay the worst failure",
-               coloured(to, Colour::plain, command));
+  void add_json(const RunInput& input, const RunTotals& totals, const reports::Conclusion& own,
+                const RunFindings& findings) {
+    nlohmann::ordered_json& json = results_.emplace_back(totals.campaign.json(own, totals.seconds));
+    json["file"] = input.file;
+    add_findings(findings, json);
 
-  if (options.json)
-    fmt::print("{}\n", reports::json_text(json_of_several(summary, all, inputs.size(), worst), 2));
-  return tell_ci(options.ci, "scenarios", cases, seconds, worst);
-}
+    for (const std::string& warning : totals.campaign.warnings())
+      warnings_.push_back(input.file + ": " + warning);
+    if (is_violated_ || !totals.campaign.has_unexpected_violation()) return;
+    is_violated_ = true;
+    failure_page_ = findings.failure_page;
+  }
+
+  void print_total(const reports::Conclusion& concluded) const {
+    std::FILE* to = stream_for_people(options_);
+    fmt::print(to, "\n{}\n", headline_for(to, concluded, with_loss_ > 0));
+    if (!command_.empty())
+      fmt::print(to, "To {}:\n{}\n",
+                 options_.real ? "run the worst one again" : "replay the worst failure",
+                 coloured(to, Colour::plain, command_));
+    if (!options_.json) return;
+
+    nlohmann::ordered_json json{{"conclusion", reports::conclusion_json(concluded)},
+                                {"as_expected", concluded.outcome() == reports::Outcome::passed},
+                                {"exit_code", static_cast<int>(concluded.exit_code())},
+                                {"violated", is_violated_},
+                                {"warnings", warnings_},
+                                {"scenarios_not_run", inputs_.size() - results_.size()},
+                                {"scenarios", results_}};
+    if (!failure_page_.empty()) json["failure"]["report"] = failure_page_;
+    fmt::print("{}\n", reports::json_text(json, 2));
+  }
+
+  // These members never change.
+  const RunOptions& options_;
+  const std::vector<RunInput>& inputs_;
+  std::size_t width_ = 0;
+  // These members sum up the scenarios so far.
+  reports::Conclusion conclusion_;
+  reports::Outcome worst_ = reports::Outcome::interrupted;  // Of the scenario of `command_`.
+  std::string command_;
+  std::size_t as_expected_ = 0;
+  std::size_t with_loss_ = 0;
+  double seconds_ = 0;
+  nlohmann::ordered_json results_ = nlohmann::ordered_json::array();
+  std::vector<std::string> warnings_;
+  bool is_violated_ = false;
+  std::string failure_page_;  // The report of the first violation.
+};
 
 }  // namespace
 
@@ -244,12 +244,14 @@ ExitCode run(const RunOptions& options) {
   for (const RunInput& input : *inputs) {
     if (!prepare_runs(input.failure.scenario)) return ExitCode::usage;
   }
-  if (!can_write_artifacts(options, inputs->front()) || !prepare_ci(options.ci))
+  if (!can_write_artifacts(options, inputs->front()) || !prepare_conclusion(options.ci))
     return ExitCode::usage;
 
   // The output for a folder always has the same format, however many files the folder holds.
   const bool is_one_file = files.size() == 1 && files.front().path == options.scenarios.front();
-  return is_one_file ? run_one(options, inputs->front()) : run_several(options, *inputs);
+  const Interruption interruption;
+  return is_one_file ? run_one(options, inputs->front(), interruption)
+                     : SeveralRuns(options, *inputs).run(interruption);
 }
 
 }  // namespace faultline::cli

@@ -23,7 +23,8 @@ namespace {
 // Returns the failure of the displayed seed, after a few seconds of shrinking and explaining. With
 // --shrink, the failure is shrunk as far as possible. With --out, its artifact is written.
 harness::Failure failure_to_show(const RunOptions& options, const RunInput& input,
-                                 const harness::SeedReport& report, const RunTotals& totals) {
+                                 const harness::SeedReport& report, const RunTotals& totals,
+                                 reports::Conclusion& conclusion) {
   using enum harness::InvestigateOptions::Shrinking;
   const bool interrupted = totals.interrupted;
   harness::Failure failure = input.failure;
@@ -48,7 +49,8 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
       !failure.build.empty() || (scenario.chaos.families.empty() &&
                                  report.failed(scenario.expect.finding) && options.out.empty());
   const bool tolerated =
-      report.outcome == harness::SeedReport::Outcome::valid && report.divergence.empty();
+      (report.outcome == harness::SeedReport::Outcome::valid || report.unchecked_clients) &&
+      report.divergence.empty();
   const bool stays_unshrunk = repeats || tolerated || killed || options.no_shrink;
 
   harness::InvestigateOptions how{.must_fail = false, .jobs = options.jobs, .branches = 5};
@@ -71,6 +73,7 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
     known = investigate_in_terminal(failure, {.out = how.out, .must_fail = false});
   }
   if (!known) fmt::print(stderr, "no report: {}\n", known.error().detail);
+  if (!options.out.empty()) conclusion.record_output("--out", known ? Result<>() : known.error());
   return known ? *std::move(known) : std::move(failure);
 }
 
@@ -107,8 +110,13 @@ std::optional<std::string> fix_for_changed_program(const harness::Failure& page,
 
 // A real run has been explained and reported by its worker, whatever its result.
 void add_real_run(const RunOptions& options, const RunInput& input, const RunTotals& totals,
-                  RunFindings& findings) {
+                  RunFindings& findings, reports::Conclusion& conclusion) {
   RunOutput& output = findings.output;
+  for (const auto& [seed, answer] : totals.answers) {
+    if (answer.artifact && !options.out.empty())
+      conclusion.record_output("--out", answer.artifact->result());
+  }
+
   const harness::SeedReport* shown = totals.campaign.seed_to_show();
   const std::uint64_t seed = shown != nullptr ? shown->seed : input.seeds.first;
   const harness::SeedAnswer* real = totals.answer_of(seed);
@@ -141,7 +149,7 @@ void add_real_run(const RunOptions& options, const RunInput& input, const RunTot
 
 // Only a report has the logs of servers that are programs, so their run gets one in any case.
 reports::Row report_of_valid_run(const RunOptions& options, const RunInput& input,
-                                 const RunTotals& totals) {
+                                 const RunTotals& totals, reports::Conclusion& conclusion) {
   if (!topology_of(input.failure.scenario).has_server_programs)
     return {"no report",
             "nothing was found; `report` writes one for any run, and --history its history"};
@@ -151,25 +159,27 @@ reports::Row report_of_valid_run(const RunOptions& options, const RunInput& inpu
       failure, {.out = artifact_folder(options, failure.scenario, failure.seed),
                 .must_fail = false,
                 .record = totals.record_of(failure.seed)});
+  conclusion.record_output("--out", written ? Result<>() : written.error());
   return written ? reports::Row{"report", written->written_to + "/report.html"}
                  : reports::Row{"no report", written.error().detail};
 }
 
 }  // namespace
 
-RunFindings findings_of(const RunOptions& options, const RunInput& input, const RunTotals& totals) {
+RunFindings findings_of(const RunOptions& options, const RunInput& input, const RunTotals& totals,
+                        reports::Conclusion& conclusion) {
   const harness::Campaign& campaign = totals.campaign;
   RunFindings findings{.output = {.metrics = campaign.rows(totals.seconds)}};
   RunOutput& output = findings.output;
   output.conditions = input.failure.scenario.system->reporting().conditions(input.failure.scenario);
-  if (!input.failure.hash.empty() && !totals.interrupted)
+  if (!input.failure.hash.empty() && !totals.interrupted && !totals.lacks_workers)
     output.notes = comparison_with_report(input.failure, campaign.report(input.failure.seed));
 
   if (const std::string fix = campaign.fix(); !fix.empty())
     output.cause =
         reports::fix_text(fix_for_changed_program(input.failure, campaign).value_or(fix));
   if (!can_replay(input.failure.scenario)) {
-    add_real_run(options, input, totals, findings);
+    add_real_run(options, input, totals, findings, conclusion);
     return findings;
   }
 
@@ -178,11 +188,11 @@ RunFindings findings_of(const RunOptions& options, const RunInput& input, const 
   // artifact, or for shrinking.
   const bool asked = input.seeds.size() == 1 || !options.out.empty() || options.shrink;
   if (shown == nullptr && input.seeds.size() == 1 && !options.out.empty() && !totals.interrupted)
-    output.notes.push_back(report_of_valid_run(options, input, totals));
-  if (shown == nullptr || !(asked || is_failure(campaign.exit_code()))) return findings;
+    output.notes.push_back(report_of_valid_run(options, input, totals, conclusion));
+  if (shown == nullptr || !(asked || is_failure(conclusion.verdict()))) return findings;
 
   const auto began = std::chrono::steady_clock::now();
-  const harness::Failure failure = failure_to_show(options, input, *shown, totals);
+  const harness::Failure failure = failure_to_show(options, input, *shown, totals, conclusion);
   output.show(campaign, *shown, failure);
   output.command = command_for_terminal(options, input, shown->seed);
   if (!failure.shrunk && failure.recorded_hash && shown->crash.empty()) {
@@ -207,6 +217,7 @@ RunFindings findings_of(const RunOptions& options, const RunInput& input, const 
   const Result<ShrunkFile> shrunk =
       save_shrunk(failure, file,
                   std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count());
+  conclusion.record_output("--shrink", shrunk ? Result<>() : shrunk.error());
   output.notes.push_back(
       {shrunk ? "shrunk" : "not shrunk", shrunk ? shrunk->file : shrunk.error().detail});
   if (shrunk) {

@@ -12,7 +12,7 @@
 #include "cli/testing/run_seeds.h"
 #include "cli/testing/shrink.h"
 #include "harness/why/investigate.h"
-#include "reports/exit_code.h"
+#include "reports/conclusion.h"
 
 namespace faultline::cli {
 
@@ -25,11 +25,9 @@ struct RunFindings {
   std::optional<ShrunkFile> shrunk{};
 };
 
-inline bool is_failure(ExitCode code) {
-  return code != ExitCode::ok && code != ExitCode::interrupted;
-}
-
-RunFindings findings_of(const RunOptions& options, const RunInput& input, const RunTotals& totals);
+/// Records in `conclusion` whether each file was written.
+RunFindings findings_of(const RunOptions& options, const RunInput& input, const RunTotals& totals,
+                        reports::Conclusion& conclusion);
 /// Adds the findings to the JSON of their campaign.
 void add_findings(const RunFindings& findings, nlohmann::ordered_json& json);
 

@@ -55,16 +55,6 @@ void print_at_once(const RunOptions& options, const std::string& text) {
   std::fflush(to);
 }
 
-std::string verdict_line(std::FILE* to, const harness::Campaign& campaign) {
-  const ExitCode code = campaign.exit_code();
-  Colour colour = Colour::red;
-  if (code == ExitCode::ok || code == ExitCode::interrupted)
-    colour =
-        code == ExitCode::ok && campaign.seed_to_show() == nullptr ? Colour::green : Colour::yellow;
-  const harness::Campaign::Verdict verdict = campaign.verdict();
-  return coloured(to, colour, verdict.word) + ": " + verdict.metrics;
-}
-
 std::string sampled_text(const harness::Scenario& scenario, std::uint64_t seed) {
   const harness::Scenario sampled = harness::sample(scenario, seed).scenario;
   const harness::Topology topology = harness::topology_of(sampled);

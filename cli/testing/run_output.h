@@ -19,10 +19,6 @@ namespace faultline::cli {
 std::FILE* stream_for_people(const RunOptions& options);
 void print_at_once(const RunOptions& options, const std::string& text);
 
-/// Returns the first line, without a newline. The verdict is red for a failure, yellow for an
-/// expected failure or a loss, and green otherwise.
-std::string verdict_line(std::FILE* to, const harness::Campaign& campaign);
-
 /// Describes the values sampled for one seed: the system's setup and the fault rates.
 std::string sampled_text(const harness::Scenario& scenario, std::uint64_t seed);
 

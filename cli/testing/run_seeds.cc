@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <cstdio>
+#include <optional>
 #include <ranges>
 #include <string>
 #include <utility>
@@ -38,7 +39,6 @@ harness::WorkerOutput save_run_history(const std::string& path, const harness::R
   const std::string text = result.history_text();
   const Result<> saved = text.empty() ? Error(Errc::not_found, "this run has recorded none")
                                       : harness::save_named_output(path, text);
-  if (!saved) fmt::print(stderr, "no history: {}\n", saved.error().detail);
   return {path, saved ? std::nullopt : std::optional(saved.error().detail)};
 }
 
@@ -78,10 +78,9 @@ harness::SeedAnswer run_seed(const RunOptions& options, const RunInput& input, s
   return answer;
 }
 
-// Runs the input's seeds in worker processes. If `interruption` is set, Ctrl-C stops the seeds but
-// not the program. Prints a message and returns nullopt if no worker process is available.
-std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& input,
-                                   std::optional<Interruption>& interruption) {
+// Runs the input's seeds in worker processes. Ctrl-C stops the seeds but not the program.
+RunTotals run_seeds(const RunOptions& options, const RunInput& input,
+                    const Interruption& interruption) {
   const harness::Scenario& scenario = input.failure.scenario;
   RunTotals totals{harness::Campaign(scenario)};
   harness::Campaign& campaign = totals.campaign;
@@ -96,12 +95,13 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
   std::map<std::uint64_t, int> signals;
 
   // Real runs take turns, because each would slow the other's servers down.
-  const bool started = harness::run_in_workers(
+  harness::run_in_workers(
       input.seeds, options.real ? 1 : options.jobs,
       [&](std::uint64_t seed) { return harness::encode(run_seed(options, input, seed)); },
       {.on_result = take,
        .on_crash =
            [&](std::uint64_t seed, std::string how) {
+             if (interruption.requested()) return;  // The signal also reaches the workers.
              harness::SeedReport report = harness::report_of_crash(seed, std::move(how));
              report.crash_signal = signals[seed];
              campaign.add(std::move(report));
@@ -110,66 +110,71 @@ std::optional<RunTotals> run_seeds(const RunOptions& options, const RunInput& in
            [&] {
              if (!options.live) progress.show(campaign.size(), campaign.violations());
            },
-       .enough = [&] { return interruption && interruption->requested(); },
+       .enough = [&] { return interruption.requested(); },
        .on_signal = [&](std::uint64_t seed, int signal) { signals[seed] = signal; }});
   totals.seconds = progress.seconds();
   if (options.live) print_at_once(options, "\n");
 
-  // The handler stays installed after the first signal, because the same signal may arrive again
-  // for the process group.
-  totals.interrupted = interruption && interruption->requested();
-  if (!totals.interrupted) interruption.reset();
-
-  if (!started || (campaign.size() != input.seeds.size() && !totals.interrupted)) {
-    progress.say(fmt::format("only {} of {} seeds were run: no worker process is available",
-                             campaign.size(), input.seeds.size()));
-    return std::nullopt;
-  }
+  totals.interrupted = interruption.requested();
+  totals.lacks_workers = campaign.size() != input.seeds.size() && !totals.interrupted;
   campaign.interrupt(input.seeds.size() - campaign.size());
   return totals;
 }
 
 }  // namespace
 
-std::optional<RunTotals> run_variants(const RunOptions& options, RunInput& input,
-                                      std::optional<Interruption>& interruption) {
-  const auto is_decided = [](const std::optional<RunTotals>& totals) {
-    const ExitCode code = totals ? totals->campaign.exit_code() : ExitCode::internal;
-    return code != ExitCode::ok && code != ExitCode::no_verdict;
-  };
+reports::Conclusion conclusion_of(const RunOptions& options, const RunInput& input,
+                                  const RunTotals& totals) {
+  reports::Conclusion conclusion = totals.campaign.conclusion(
+      input.file, [&](std::uint64_t seed) { return command_for(options, input.file, seed); });
+  if (totals.lacks_workers)
+    conclusion.add_further(reports::Part::not_passed(
+        "workers", reports::Outcome::error,
+        fmt::format("only {} of {} seeds were run: no worker process is available",
+                    totals.campaign.size(), input.seeds.size())));
+
+  if (!options.history.empty()) conclusion.require_output("--history");
+  const harness::SeedAnswer* answer = totals.answer_of(input.seeds.first);
+  if (answer != nullptr && answer->history)
+    conclusion.record_output("--history", answer->history->result());
+  return conclusion;
+}
+
+RunTotals run_variants(const RunOptions& options, RunInput& input,
+                       const Interruption& interruption) {
   if (!input.failure.hash.empty() || input.seeds.size() > 1)
     input.failure.scenario.retarget_from.reset();
-  const bool catches_ctrl_c = interruption.has_value();
   std::optional<RunTotals> totals = run_seeds(options, input, interruption);
   const harness::Scenario saved = input.failure.scenario;
-  if (!saved.retarget_from) return totals;
+  if (!saved.retarget_from) return *std::move(totals);
   // The file may have been copied from another checkout, and still name that one.
   for (const harness::ExternalProgram& program :
        saved.system->hosting().external_programs(saved) | std::views::take(1))
     fmt::print(stderr, "{} tests: {}\n", input.file,
                program.description.substr(0, program.description.find('\n')));
 
-  double seconds = totals ? totals->seconds : 0;
+  double seconds = totals->seconds;
   for (const harness::Scenario& scenario : saved.system->targeting().retargeted(saved)) {
-    if (is_decided(totals)) break;
-    if (catches_ctrl_c && !interruption) interruption.emplace();
+    const reports::Outcome so_far = conclusion_of(options, input, *totals).verdict();
+    if (so_far != reports::Outcome::passed && so_far != reports::Outcome::no_verdict) break;
     RunInput variant = input;
     variant.failure.scenario = scenario;
     variant.failure.seed = 1;
     variant.seeds = {1, 1};
-    std::optional<RunTotals> of_variant = run_seeds(options, variant, interruption);
-    if (!of_variant) return std::nullopt;
+    RunTotals of_variant = run_seeds(options, variant, interruption);
 
-    seconds += of_variant->seconds;
-    if (of_variant->campaign.exit_code() == ExitCode::no_verdict) continue;
+    seconds += of_variant.seconds;
+    if (conclusion_of(options, variant, of_variant).verdict() == reports::Outcome::no_verdict)
+      continue;
+    // A campaign refers to its scenario, which moves into `input`.
     input = std::move(variant);
-    totals.emplace(
-        RunTotals{harness::Campaign(input.failure.scenario), seconds, of_variant->interrupted});
-    if (of_variant->campaign.size() > 0) totals->campaign.add(of_variant->campaign.report(1));
-    totals->answers = std::move(of_variant->answers);
+    totals.emplace(RunTotals{harness::Campaign(input.failure.scenario), seconds,
+                             of_variant.interrupted, of_variant.lacks_workers,
+                             std::move(of_variant.answers)});
+    if (of_variant.campaign.size() > 0) totals->campaign.add(of_variant.campaign.report(1));
     totals->campaign.interrupt(1 - totals->campaign.size());
   }
-  return totals;
+  return *std::move(totals);
 }
 
 }  // namespace faultline::cli

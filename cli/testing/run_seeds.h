@@ -3,13 +3,13 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
 
 #include "cli/common/interruption.h"
 #include "cli/testing/run.h"
 #include "cli/testing/run_input.h"
 #include "harness/campaign/campaign.h"
 #include "harness/campaign/seed_answer.h"
+#include "reports/conclusion.h"
 
 namespace faultline::cli {
 
@@ -18,6 +18,7 @@ struct RunTotals {
   harness::Campaign campaign;
   double seconds = 0;
   bool interrupted = false;
+  bool lacks_workers = false;  // Whether seeds are left because no process could be started.
   /// The answers that have more than a report: that of a single seed, and those of real runs.
   std::map<std::uint64_t, harness::SeedAnswer> answers{};
 
@@ -34,7 +35,11 @@ struct RunTotals {
 /// Runs a saved failure as it was saved, and then with its faults at other occurrences of their
 /// requests. `input` becomes the first variant that fails, or else one that has all its faults. A
 /// report, and any other scenario, is only run as it is.
-std::optional<RunTotals> run_variants(const RunOptions& options, RunInput& input,
-                                      std::optional<Interruption>& interruption);
+RunTotals run_variants(const RunOptions& options, RunInput& input,
+                       const Interruption& interruption);
+
+/// Returns the conclusion of the seeds, and whether --history was written.
+reports::Conclusion conclusion_of(const RunOptions& options, const RunInput& input,
+                                  const RunTotals& totals);
 
 }  // namespace faultline::cli

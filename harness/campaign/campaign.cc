@@ -3,24 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <nlohmann/json.hpp>
 #include <set>
 
 #include "checkers/headline.h"
 #include "harness/campaign/tested_rows.h"
+#include "harness/faults/words.h"
 #include "reports/impact_json.h"
 
 namespace faultline::harness {
 namespace {
-
-constexpr const char* untested_fix =
-    "Change the scenario so that this can happen within its 'duration', or run more seeds. If it "
-    "need not happen, add checks.tolerate = [\"not-performed\"].";
-constexpr const char* stale_failure_fix =
-    "The program no longer sends the request that the fault waits for. Run `faultline app` again. "
-    "If it finds a failure, save that one in place of this file. If the guarantee holds, delete "
-    "this file.";
 
 struct Total {
   std::string anomaly;
@@ -44,10 +36,6 @@ std::map<std::size_t, Total> totals_of(const std::map<std::uint64_t, SeedReport>
   return totals;
 }
 
-std::string seeds_text(std::uint64_t count) {
-  return fmt::format("{} seed{}", count, count == 1 ? "" : "s");
-}
-
 // Lists the anomalies, failures first, each with the first few seeds in which it occurred. `--json`
 // lists all seeds.
 std::string anomalies_text(const std::map<std::uint64_t, SeedReport>& reports) {
@@ -59,8 +47,8 @@ std::string anomalies_text(const std::map<std::uint64_t, SeedReport>& reports) {
         fmt::format("{} {}{}", total.count, total.anomaly, total.failure ? "" : " (tolerated)");
     if (const std::size_t seeds = total.seeds.size(); reports.size() > 1) {
       total.seeds.resize(std::min(seeds, shown));
-      text += fmt::format(" in {} ({}{})", seeds_text(seeds), fmt::join(total.seeds, " "),
-                          seeds > shown ? " ..." : "");
+      text += fmt::format(" in {} ({}{})", counted(static_cast<std::int64_t>(seeds), "seed"),
+                          fmt::join(total.seeds, " "), seeds > shown ? " ..." : "");
     }
     (total.failure ? failures : tolerated).push_back(std::move(text));
   }
@@ -74,58 +62,6 @@ std::string counts_text(const std::map<std::string, std::uint64_t>& counts) {
   for (const auto& [name, count] : counts)
     text += fmt::format("{}{} {}", text.empty() ? "" : ", ", count, name);
   return text.empty() ? "nothing" : text;
-}
-
-// Returns the plain words for what `rule` has found in all seeds, or an empty text. The words of a
-// loss come from the impact.
-std::string found_text(const std::map<std::uint64_t, SeedReport>& reports, std::string_view rule) {
-  if (!checkers::has_own_headline(rule)) return {};
-  // Of duplicates, only those of idempotent producers are failures.
-  std::uint64_t failures = 0, tolerated = 0;
-  for (const auto& [seed, report] : reports) {
-    for (const checkers::AnomalyCount& found : report.counts) {
-      if (found.anomaly == rule) (found.failure ? failures : tolerated) += found.count;
-    }
-  }
-  if (failures + tolerated == 0) return {};
-  return checkers::headline_of(
-      {std::string(rule), failures > 0, failures > 0 ? failures : tolerated});
-}
-
-// Returns what "valid" alone would hide from a user who has weakened a producer on purpose.
-std::string unpromised_text(const std::map<std::uint64_t, SeedReport>& reports,
-                            const checkers::Impact& impact, bool had_faults) {
-  std::string text;
-  for (const auto rule : {checkers::anomaly::duplicate, checkers::anomaly::nonmonotonic_send}) {
-    if (const std::string found = found_text(reports, rule); !found.empty()) text += "; " + found;
-  }
-  if (had_faults && !impact.any() && impact.acks_1.records + impact.acks_0.records > 0)
-    text += fmt::format("; no loss was seen, but acks={} allows one",
-                        impact.acks_1.records > 0 ? 1 : 0);
-
-  std::map<std::string, std::uint64_t> stale_keys;
-  for (const auto& [seed, report] : reports) {
-    if (!report.service) continue;
-    for (const checkers::ReaderService& reader : report.service->readers)
-      stale_keys[reader.name] += reader.stale_keys;
-  }
-  for (const auto& [reader, keys] : stale_keys) {
-    if (keys > 0)
-      text +=
-          fmt::format("; {} missed the deletion of {} key{}", reader, keys, keys == 1 ? "" : "s");
-  }
-  return text;
-}
-
-// Returns the rule and the description of a seed's unexpected failure.
-std::pair<std::string, std::string> complaint_about(const SeedReport& report,
-                                                    const harness::Expect& expect) {
-  if (!report.crash.empty()) return {"crash", "its process was " + report.crash};
-  for (const auto& [rule, text] : report.examples) {
-    if (report.divergence.empty() && !expect.names(rule)) return {rule, rule + ": " + text};
-  }
-  if (!report.divergence.empty()) return {"not-deterministic", "two runs of the seed differ"};
-  return {"failure", std::string(to_string(report.outcome))};
 }
 
 // Lists the broken rules that only the simulator can check, because they look into the servers.
@@ -144,7 +80,9 @@ std::string inner_rules_text(const std::map<std::uint64_t, SeedReport>& seeds) {
 }  // namespace
 
 void Campaign::add(SeedReport report) {
-  if (exit_code_of(report) != ExitCode::ok) ++violations_;
+  if (failure_of(report)) ++violations_;
+  effective_faults_ += report.effective_faults;
+  has_chaos_ = has_chaos_ || report.has_chaos;
   statistics_ += statistics_of(report, report.seed);
   omissions_.add(report.omissions);
   report.examined = {};  // Only the sums are kept, because a campaign may have a million seeds.
@@ -159,19 +97,20 @@ bool Campaign::as_expected(const SeedReport& report) const {
   });
 }
 
-ExitCode Campaign::exit_code_of(const SeedReport& report) const {
-  if (!report.crash.empty()) return ExitCode::internal;
-  if (!report.divergence.empty()) return ExitCode::not_deterministic;
-  if (as_expected(report)) return ExitCode::ok;
+// Returns the outcome of a seed that has an unexpected finding.
+std::optional<reports::Outcome> Campaign::failure_of(const SeedReport& report) const {
+  if (!report.crash.empty()) return reports::Outcome::error;
+  if (!report.divergence.empty()) return reports::Outcome::not_deterministic;
+  if (as_expected(report)) return std::nullopt;
   switch (report.outcome) {
-    case SeedReport::Outcome::valid: return ExitCode::ok;
-    case SeedReport::Outcome::safety: return ExitCode::safety_violated;
-    case SeedReport::Outcome::liveness: return ExitCode::liveness_violated;
-    case SeedReport::Outcome::internal: return ExitCode::internal;
-    case SeedReport::Outcome::vacuous: return ExitCode::vacuous;
-    case SeedReport::Outcome::unknown: return ExitCode::no_verdict;
+    case SeedReport::Outcome::safety: return reports::Outcome::failed;
+    case SeedReport::Outcome::liveness: return reports::Outcome::liveness_violated;
+    case SeedReport::Outcome::vacuous: return reports::Outcome::tested_nothing;
+    case SeedReport::Outcome::unknown: return reports::Outcome::no_verdict;
+    case SeedReport::Outcome::valid:  // A valid run has no failure to count.
+    case SeedReport::Outcome::internal: break;
   }
-  return ExitCode::internal;
+  return reports::Outcome::error;
 }
 
 std::uint64_t Campaign::found() const {
@@ -202,19 +141,30 @@ bool Campaign::is_untested() const {
   };
   const bool is_tolerated =
       tolerates(checkers::anomaly::not_performed) || tolerates(checkers::anomaly::vacuous);
-  return !omissions_.in_all_seeds().empty() && (scenario_.retarget_from || !is_tolerated);
+  const bool has_missed = !omissions_.in_all_seeds().empty() || lacks_chaos();
+  return has_missed && (scenario_.retarget_from || !is_tolerated);
 }
 
 std::string Campaign::untested_text() const {
+  if (omissions_.in_all_seeds().empty())
+    return fmt::format("{} in {}", missing_chaos_text(), seeds_text(size()));
   return (scenario_.retarget_from ? "the saved failure cannot be tested any more: " : "") +
          omissions_.summary();
 }
 
-// Random faults are left to chance, so they are mentioned only if there was none at all.
+// Random faults are left to chance, so they are missed only if none at all has had an effect.
+bool Campaign::lacks_chaos() const { return has_chaos_ && effective_faults_ == 0; }
+
+// The text is empty unless the scenario has random faults, and no fault has had an effect.
+std::string Campaign::missing_chaos_text() const {
+  if (scenario_.chaos.families.empty() || effective_faults_ > 0) return {};
+  return statistics_.faults.empty() ? "no fault was injected" : "no fault had an effect";
+}
+
 std::vector<std::string> Campaign::warnings() const {
   std::vector<std::string> texts = omissions_.texts();
-  if (!scenario_.chaos.families.empty() && statistics_.faults.empty())
-    texts.insert(texts.begin(), "no fault was injected");
+  if (const std::string missing = missing_chaos_text(); !missing.empty())
+    texts.insert(texts.begin(), missing);
   return texts;
 }
 
@@ -224,36 +174,17 @@ bool Campaign::has_unexpected_violation() const {
   });
 }
 
-ExitCode worse_of(ExitCode a, ExitCode b) {
-  constexpr std::array order{ExitCode::internal,        ExitCode::not_deterministic,
-                             ExitCode::safety_violated, ExitCode::liveness_violated,
-                             ExitCode::no_verdict,      ExitCode::interrupted};
-  return std::ranges::find(order, b) < std::ranges::find(order, a) ? b : a;
-}
-
-// Returns the first seed with the worst unexpected result, or nullptr. A seed that tested nothing
-// ranks below all other failures, although it has the exit status of a safety violation.
+// Returns the first seed with the worst unexpected finding, or nullptr.
 const SeedReport* Campaign::worst_seed() const {
   const SeedReport* worst = nullptr;
-  const SeedReport* vacuous = nullptr;
-  ExitCode code = ExitCode::ok;
+  std::optional<reports::Outcome> worst_failure;
   for (const auto& [seed, report] : reports_) {
-    const ExitCode own = exit_code_of(report);
-    if (own == ExitCode::vacuous && report.outcome == SeedReport::Outcome::vacuous) {
-      if (vacuous == nullptr) vacuous = &report;
-    } else if (worse_of(code, own) != code) {
-      code = own;
-      worst = &report;
-    }
+    const std::optional<reports::Outcome> own = failure_of(report);
+    if (!own || (worst_failure && *worst_failure <= *own)) continue;
+    worst_failure = own;
+    worst = &report;
   }
-  return worst != nullptr ? worst : vacuous;
-}
-
-ExitCode Campaign::exit_code() const {
-  if (const SeedReport* worst = worst_seed()) return exit_code_of(*worst);
-  if (seeds_left_ > 0) return ExitCode::interrupted;
-  if (is_untested()) return scenario_.retarget_from ? ExitCode::no_verdict : ExitCode::vacuous;
-  return found_enough() ? ExitCode::ok : ExitCode::safety_violated;
+  return worst;
 }
 
 const SeedReport* Campaign::seed_to_show() const {
@@ -281,93 +212,15 @@ std::string Campaign::headline() const {
          (size() == 1 ? "" : fmt::format(", in {} of {}", affected, seeds_text(size())));
 }
 
-Campaign::Verdict Campaign::verdict() const {
-  if (is_untested())
-    return {std::string(scenario_.retarget_from ? "incomplete"
-                                                : to_string(SeedReport::Outcome::vacuous)),
-            untested_text()};
-
-  std::string rule = scenario_.expect.finding;
-  std::uint64_t seeds = rule.empty() ? size() : found();
-  std::string word = verdict_text("valid", impact());
-
-  if (const SeedReport* worst = worst_seed()) {
-    word = verdict_word(*worst);
-    rule = worst->has_violation() && worst->divergence.empty()
-               ? complaint_about(*worst, scenario_.expect).first
-               : "";
-    seeds = static_cast<std::uint64_t>(std::ranges::count_if(reports_, [&](const auto& entry) {
-      return rule.empty() ? verdict_word(entry.second) == word : entry.second.failed(rule);
-    }));
-  } else if (seeds_left_ > 0) {
-    word = rule.empty() && size() > 0 ? "interrupted, so far " + word : "interrupted";
-  } else if (!rule.empty()) {
-    word = found_enough() ? verdict_word(*seed_to_show()) + ", as expected" : "NOT as expected";
-  }
-
-  std::string metrics =
-      fmt::format("{}{} of {}", rule.empty() ? "" : rule + " in ", seeds, seeds_text(size()));
-  if (violations_ == 0 && seeds_left_ == 0 && !found_enough())
-    metrics += fmt::format(", at least {} expected", must_be_found());
-  std::string remarks;
-  if (violations_ == 0 && seeds_left_ == 0 && rule.empty()) {
-    if (!scenario_.chaos.families.empty() && statistics_.faults.empty())
-      remarks += "; no fault was injected";
-    if (const std::string omitted = omissions_.summary(); !omitted.empty())
-      remarks += "; " + omitted;
-    remarks += unpromised_text(reports_, impact(), !statistics_.faults.empty());
-  }
-  metrics += remarks;
-
-  const auto exempt_from = [&](Exemption::Kind kind) {
-    return std::ranges::count_if(reports_, [&](const auto& entry) {
-      return find_exemption(entry.second.exemptions, kind) != nullptr;
-    });
-  };
-  const auto beyond_model = exempt_from(Exemption::Kind::beyond_fault_model);
-  const auto unchecked = exempt_from(Exemption::Kind::clients_unchecked);
-  if (word == verdict_text("valid", impact()) &&
-      (unchecked > 0 || std::cmp_equal(beyond_model, size()))) {
-    word = "no verdict on the clients";
-    for (const auto& [seed, report] : reports_) {
-      const Exemption* why = find_exemption(report.exemptions, Exemption::Kind::clients_unchecked);
-      if (why == nullptr) continue;
-      metrics = fmt::format("{} of {}; {}", unchecked, seeds_text(size()), why->reason);
-      break;
-    }
-  }
-  if (beyond_model > 0 && rule.empty())
-    metrics +=
-        fmt::format("; {} went beyond the fault model, where data may be lost and service may stop",
-                    beyond_model);
-  if (!impact().any() || (!rule.empty() && !impact().leads_failure())) {
-    const std::string found = found_text(reports_, rule);
-    if (impact().any()) metrics += "; " + impact_text(impact());
-    return {word, found.empty() ? metrics : found + "; " + metrics};
-  }
-
-  // If there is nothing to report but the loss, its count takes the place of the seeds.
-  const bool only_loss = rule.empty()
-                             ? violations_ == 0
-                             : checkers::is_loss(rule) && (violations_ > 0 || found_enough());
-  return {word, only_loss ? headline() + remarks : headline() + "; " + metrics};
-}
-
-std::string Campaign::complaint(const SeedReport& report) const {
-  return exit_code_of(report) == ExitCode::ok ? ""
-                                              : complaint_about(report, scenario_.expect).second;
-}
-
-std::string Campaign::fix() const {
-  if (!is_untested()) return {};
-  return scenario_.retarget_from ? stale_failure_fix : untested_fix;
+std::string Campaign::seeds_text(std::uint64_t count) {
+  return counted(static_cast<std::int64_t>(count), "seed");
 }
 
 std::string Campaign::interruption_text() const {
   constexpr std::size_t shown = 20;
   std::vector<std::uint64_t> failing;
   for (const auto& [seed, report] : reports_) {
-    if (exit_code_of(report) != ExitCode::ok && failing.size() < shown) failing.push_back(seed);
+    if (failure_of(report) && failing.size() < shown) failing.push_back(seed);
   }
   std::string text = fmt::format("after {} of {}", size(), seeds_text(size() + seeds_left_));
   if (failing.empty()) return text;
@@ -375,10 +228,12 @@ std::string Campaign::interruption_text() const {
                      violations_ > shown ? " ..." : "");
 }
 
-std::string Campaign::expectation_text() const {
+std::string Campaign::expectation_text(reports::Outcome outcome) const {
   const std::string& finding = scenario_.expect.finding;
   if (violations_ > 0)
     return fmt::format("NOT as expected: {} of {}", violations_, seeds_text(reports_.size()));
+  if (outcome == reports::Outcome::no_verdict && unchecked_seed() != nullptr)
+    return "NOT as expected: no verdict on the clients";
   if (is_untested()) return fmt::format("NOT as expected: {}", untested_text());
 
   const std::string so_far = seeds_left_ > 0 ? "so far " : "";
@@ -456,15 +311,17 @@ std::vector<reports::Row> Campaign::rows(double wall_seconds) const {
   return rows;
 }
 
-nlohmann::ordered_json Campaign::json(double wall_seconds) const {
+nlohmann::ordered_json Campaign::json(const reports::Conclusion& concluded,
+                                      double wall_seconds) const {
   nlohmann::ordered_json json{{"scenario", scenario_.name},
                               {"bugs", scenario_.bugs},
                               {"real", scenario_.real.has_value()},
-                              {"as_expected", exit_code() == ExitCode::ok},
-                              {"exit_code", static_cast<int>(exit_code())},
+                              {"conclusion", reports::conclusion_json(concluded)},
+                              {"as_expected", concluded.outcome() == reports::Outcome::passed},
+                              {"exit_code", static_cast<int>(concluded.exit_code())},
                               {"violated", has_unexpected_violation()},
                               {"warnings", warnings()},
-                              {"expectation", expectation_text()},
+                              {"expectation", expectation_text(concluded.verdict())},
                               {"headline", headline()},
                               {"impact", impact()},
                               {"seeds_not_run", seeds_left_},
@@ -476,9 +333,10 @@ nlohmann::ordered_json Campaign::json(double wall_seconds) const {
   return json;
 }
 
-reports::Overview Campaign::overview(double wall_seconds, std::string command) const {
-  const ExitCode code = exit_code();
-  const auto [word, metrics] = verdict();
+reports::Overview Campaign::overview(const reports::Conclusion& concluded, double wall_seconds,
+                                     std::string command) const {
+  const reports::Outcome outcome = concluded.verdict();
+  const auto [word, metrics] = verdict(outcome);
   std::vector<reports::Row> facts = tested_rows(reports_);
   if (seeds_left_ > 0) facts.insert(facts.begin(), {"interrupted", interruption_text()});
   facts.push_back({"time", time_text(wall_seconds)});
@@ -487,8 +345,8 @@ reports::Overview Campaign::overview(double wall_seconds, std::string command) c
       .name = scenario_.name,
       .verdict = word,
       .headline = metrics,
-      .failed = code != ExitCode::ok && code != ExitCode::interrupted,
-      .warns = code == ExitCode::interrupted || seed_to_show() != nullptr,
+      .failed = reports::is_failure(outcome),
+      .warns = outcome == reports::Outcome::interrupted || seed_to_show() != nullptr,
       .conditions = reports::facts_of(scenario_.system->reporting().conditions(scenario_)),
       .facts = reports::facts_of(facts),
       .command = std::move(command),
@@ -499,49 +357,6 @@ reports::Overview Campaign::overview(double wall_seconds, std::string command) c
   for (const checkers::Rule& rule : scenario_.system->catalog().rules)
     overview.own_rules.emplace_back(rule.anomaly);
   return overview;
-}
-
-std::vector<reports::TestCase> Campaign::test_cases(
-    const std::string& file, const std::function<std::string(std::uint64_t)>& command) const {
-  using Status = reports::TestCase::Status;
-  std::vector<reports::TestCase> cases;
-  for (const auto& [seed, report] : reports_) {
-    cases.push_back({.name = fmt::format("seed {}", seed), .file = file});
-    const ExitCode code = exit_code_of(report);
-    reports::TestCase& test = cases.back();
-    const std::string impact = impact_text(report.impact);
-    if (code == ExitCode::ok) {
-      // Flag only tolerated losses. A loss that the scenario expects is a plain pass.
-      if (impact.empty() || report.outcome != SeedReport::Outcome::valid) continue;
-      test.status = Status::affected;
-      test.message = impact;
-      test.details = "to replay it: " + command(seed);
-      continue;
-    }
-
-    const bool is_error = code == ExitCode::internal || code == ExitCode::not_deterministic ||
-                          code == ExitCode::no_verdict;
-    test.status = is_error ? Status::error : Status::failure;
-    std::tie(test.type, test.message) = complaint_about(report, scenario_.expect);
-    if (!impact.empty()) test.message = impact + "; " + test.message;
-    test.details =
-        fmt::format("to replay it: {}\n{}\n{}", command(seed), report.divergence, report.details);
-  }
-
-  if (const std::string& finding = scenario_.expect.finding; !finding.empty()) {
-    const Status missing = seeds_left_ > 0 ? Status::skipped : Status::failure;
-    cases.push_back({"finds " + finding, file, found_enough() ? Status::passed : missing,
-                     "not-found",
-                     fmt::format("{} found in {}, at least {} expected", finding,
-                                 seeds_text(found()), must_be_found())});
-  }
-  if (is_untested())
-    cases.push_back({"does what it states", file, Status::failure,
-                     std::string(checkers::anomaly::vacuous), untested_text(), fix()});
-  if (seeds_left_ > 0)
-    cases.push_back({"the remaining seeds", file, Status::skipped, "",
-                     "interrupted with " + seeds_text(seeds_left_) + " not run"});
-  return cases;
 }
 
 }  // namespace faultline::harness

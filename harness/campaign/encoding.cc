@@ -98,6 +98,8 @@ static void list_fields(const JsonFields& field, SeedReport& it) {
   field("metrics", it.metrics)("exemptions", it.exemptions)("omissions", it.omissions);
   field("examined", it.examined)("service", it.service)("examples", it.examples);
   field("findings", it.findings)("details", it.details)("divergence", it.divergence);
+  field("unchecked_clients", it.unchecked_clients)("effective_faults", it.effective_faults);
+  field("has_chaos", it.has_chaos);
 }
 
 static void list_fields(const JsonFields& field, WorkerOutput& it) {

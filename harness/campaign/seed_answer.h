@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "base/result.h"
 #include "harness/campaign/seed_report.h"
 #include "harness/why/run_record.h"
 #include "reports/explanation.h"
@@ -14,6 +15,8 @@ namespace faultline::harness {
 struct WorkerOutput {
   std::string path;
   std::optional<std::string> error;
+
+  Result<> result() const { return error ? Error(Errc::io_error, *error) : Result<>(); }
 };
 
 struct SeedAnswer {

@@ -105,11 +105,14 @@ SeedReport report_of_crash(std::uint64_t seed, std::string how) {
 SeedReport report_of(const harness::RunResult& result) {
   SeedReport report;
   report.seed = result.seed;
-  report.outcome = result.outcome;
+  report.outcome = result.verdict();
+  if (const Exemption* why = result.unchecked_clients()) report.unchecked_clients = *why;
   report.counts = result.counts;
   report.mask = result.mask;
   report.ordered = result.ordered;
   report.faults = result.faults;
+  report.effective_faults = result.effective_faults.size();
+  report.has_chaos = result.has_chaos;
   report.impact = result.log.impact;
   report.hash = result.hash;
   report.events = result.events;
@@ -174,6 +177,7 @@ ordered_json public_json(const SeedReport& report) {
   for (const harness::FaultCount& fault : report.ordered) json["ordered"][fault.kind] = fault.count;
   json["faults"] = ordered_json::object();
   for (const harness::FaultCount& fault : report.faults) json["faults"][fault.kind] = fault.count;
+  json["effective_faults"] = report.effective_faults;
   json["mask"] = report.mask;
 
   json["findings"] = ordered_json::parse(report.findings);

@@ -23,11 +23,14 @@ struct SeedReport {
   };
 
   std::uint64_t seed = 0;
-  Outcome outcome = Outcome::valid;
+  Outcome outcome = Outcome::unknown;          // It is RunResult::verdict().
+  std::optional<Exemption> unchecked_clients;  // See RunResult.
   std::vector<checkers::AnomalyCount> counts;
   std::vector<std::string> mask;
   std::vector<harness::FaultCount> ordered;
   std::vector<harness::FaultCount> faults;
+  std::uint64_t effective_faults = 0;
+  bool has_chaos = false;  // See SampledScenario.
   checkers::Vacuity vacuity;
   checkers::Impact impact;
   std::uint64_t hash = 0;
@@ -51,6 +54,11 @@ struct SeedReport {
 
   /// Returns whether the run violated a rule of safety or liveness.
   bool has_violation() const { return outcome == Outcome::safety || outcome == Outcome::liveness; }
+  /// Returns whether the faults of this seed went beyond the fault model, and so left no verdict.
+  /// Random faults do that now and then, and the other seeds are checked all the same.
+  bool has_left_fault_model() const {
+    return unchecked_clients && unchecked_clients->kind == Exemption::Kind::beyond_fault_model;
+  }
   bool failed(std::string_view anomaly) const;
 };
 

@@ -104,9 +104,11 @@ reports::Summary summary_of(const Failure& failure, const harness::RunResult& re
                                          finding.failure ? finding.anomaly : "", result.counts);
   reports::Summary summary = summary_of_setup(failure, result.sampled, expect);
 
-  summary.verdict = outcome_word(result.outcome, result.counts);
+  summary.verdict = outcome_word(result.verdict(), result.counts);
   summary.headline = summary.is_real ? "Every guarantee that was checked held in this run"
                                      : "Every guarantee held in this run";
+  if (const Exemption* why = result.unchecked_clients())
+    summary.headline = "The clients were not checked: " + why->reason;
   if (failure.rule == harness::failure::not_deterministic) {
     summary.verdict = "not deterministic";
     summary.anomaly = failure.rule;

@@ -131,7 +131,8 @@ def test_a_misspelt_guarantee_is_refused_and_a_foreign_history_keeps_its_default
 
 def test_a_run_whose_clients_were_not_checked_is_not_called_valid(folder):
     (folder / "s.toml").write_text(RETENTION.format("") + "checks.log = false")
-    assert faultline("run", "s.toml", "--history", "h.jsonl").stdout.startswith("no verdict")
+    said = faultline("run", "s.toml", "--history", "h.jsonl", status=6).stdout
+    assert said.startswith("no verdict")
     assert "checks.log" in check(status=6)["reason"]
 
 
@@ -275,7 +276,10 @@ def test_merge_and_convert_drop_no_guarantee_silently(folder):
 
 
 def test_a_tolerated_end_without_final_reads_is_not_valid_and_no_failure(folder):
-    said = faultline("run", "misdirected-write", "--seed", 7310001, "--history", "h.jsonl").stdout
+    words = "run", "misdirected-write", "--seed", 7310001, "--history", "h.jsonl"
+    assert "the clients were not checked in 1 seed" in faultline(*words).stdout.split("\n")[0]
+    lost = "duplicate unseen lost-write poll-skip int-poll-skip acknowledged-not-durable no-progress"
+    said = faultline(*words, "--set", f"checks.tolerate={json.dumps(lost.split())}", status=6).stdout
     assert said.startswith("no verdict on the clients: 1 of 1 seed; the final reads did not")
     check(status=6)
 
