@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/shell_quote.h"
+#include "cli/common/conclude.h"
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
 #include "cli/common/table.h"
@@ -22,6 +23,7 @@
 #include "harness/scenario/rule_names.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/scenario/text_values.h"
+#include "reports/conclusion.h"
 #include "reports/text.h"
 
 namespace faultline::cli {
@@ -29,14 +31,14 @@ namespace {
 
 constexpr double seconds_between_saves = 10;
 
-// Parses the shard index. For example, "2/8" gives 2.
-Result<std::uint64_t> shard_in(const std::string& text) {
+// Parses a text such as "2/8".
+Result<harness::HuntShard> shard_in(const std::string& text) {
   std::uint64_t index = UINT64_MAX;  // This value remains if the number is missing or too large.
   std::uint64_t count = 0;
   const char* end = text.data() + text.size();
   const char* slash = std::from_chars(text.data(), end, index).ptr;
   const bool parsed = *slash == '/' && std::from_chars(slash + 1, end, count).ptr == end;
-  if (parsed && count > 0 && index <= count) return index;
+  if (parsed && count > 0 && index <= count) return harness::HuntShard{index, count};
   return Error(Errc::invalid_argument,
                "--shard " + text + ": expected I/N, such as 2/8; I counts from 0 or from 1");
 }
@@ -154,7 +156,9 @@ Result<> fit_profiles(const HuntOptions& options, const harness::Scenario& clust
   return {};
 }
 
-Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
+// Adds the names of the profiles that come from files to `own_profiles`.
+Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options,
+                                                   std::set<std::string>& own_profiles) {
   const harness::System& system = *TRY(hunted_system(options));
   std::vector<std::string> settings = options.settings;
   std::optional<harness::Scenario> cluster;
@@ -191,6 +195,7 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options) {
       return Error(Errc::invalid_argument, "--focus " + file + ": one hunt tests one system");
     TRY(system.hosting().prepare(stated));
     profiles.push_back(stated);
+    own_profiles.insert(stated.name);
     if (harness::has_faults(stated)) continue;
     system.hunting().add_usual_faults(profiles.back());
     fmt::print(stderr, "{} has no faults, so the hunt samples from {} usual families{}\n", file,
@@ -230,7 +235,7 @@ Result<harness::Options> hunt_plan_of(const HuntOptions& options) {
   plan.strategy = static_cast<harness::Strategy>(strategy - harness::strategy_names.begin());
 
   plan.shard = TRY(shard_in(options.shard));
-  plan.profiles = TRY(profiles_of(options));
+  plan.profiles = TRY(profiles_of(options, plan.own_profiles));
   for (const harness::Scenario& profile : plan.profiles) {
     if (harness::has_episodes(profile) && !harness::allows_episodes(plan.strategy))
       return Error(Errc::invalid_argument,
@@ -246,16 +251,11 @@ Result<harness::Options> hunt_plan_of(const HuntOptions& options) {
   return plan;
 }
 
-// Prefixes the text about the violated rule with the run's impact.
-std::string with_impact_prefix(const harness::Cause& cause, const std::string& text) {
-  return cause.impact.any() ? impact_text(cause.impact) + "; " + text : text;
-}
-
 void print_hunted_cause(const harness::Cause& cause, const std::string& folder) {
   fmt::print(
       "\n{}: {}\n  found after {} runs and {:.1f} s, in {} by {}; this is the run before "
       "shrinking\n",
-      with_impact_prefix(cause, cause.rule), cause.sentence, cause.first_run, cause.first_seconds,
+      cause.with_impact(cause.rule), cause.sentence, cause.first_run, cause.first_seconds,
       cause.profile, cause.strategy);
   for (const auto& [symptom, count] : cause.failures) fmt::print("  {:>6} x {}\n", count, symptom);
   if (!cause.folder.empty()) fmt::print("  {}/{}/scenario.toml\n", folder, cause.folder);
@@ -275,10 +275,11 @@ std::string first_line(const std::string& text) {
 
 std::string verdict_of(const harness::HuntOutcome& run) {
   if (!run.rule.empty()) return run.rule + ": " + first_line(run.sentence);
-  if (run.vacuous) return "tested nothing";
+  if (run.verdict != harness::RunResult::Outcome::valid) return std::string(to_string(run.verdict));
   if (run.has_excused_exit) return "valid, but a server ended by itself after a fault of its disk";
   if (run.has_failed_check) return "valid, but the episodes ended early";
-  return run.statistics.faults.empty() ? "valid, but no fault was injected" : "valid";
+  if (run.statistics.faults.empty()) return "valid, but no fault was injected";
+  return run.effective_faults.empty() ? "valid, but no fault had an effect" : "valid";
 }
 
 // Returns a text such as ", 3 of 40 probes", or an empty string if the system has no probes.
@@ -289,10 +290,10 @@ std::string probes_text(const harness::Tally& tally) {
 }
 
 void print_hunt(const TestProgram& program, const harness::Tally& tally, const std::string& folder,
-                bool cut_short) {
-  if (tally.impact.any())
-    fmt::print("{}{}\n", tally.headline(),
-               tally.causes.empty() ? "; the profiles allow that, so it is no finding" : "");
+                bool cut_short, const reports::Conclusion& concluded) {
+  fmt::print("{}\n", headline_for(stdout, concluded, tally.impact.any()));
+  if (tally.impact.any() && tally.causes.empty())
+    fmt::print("The profiles allow that loss, so it is no finding.\n");
   fmt::print("{} in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states{}\n",
              runs_text(tally.runs), tally.seconds, tally.forked, tally.vacuous,
              tally.simulated_seconds, tally.states.size(), probes_text(tally));
@@ -320,56 +321,44 @@ void print_hunt(const TestProgram& program, const harness::Tally& tally, const s
   for (const std::string& of_program : missed) fmt::print("  {}\n", of_program);
 
   for (const harness::Cause& cause : tally.causes) print_hunted_cause(cause, folder);
-  const std::size_t count = tally.causes.size();
-  const std::string found = fmt::format("{} finding{}", count, count == 1 ? "" : "s");
-  fmt::print("\n{}: {}/index.html\n",
-             count == 0 && tally.runs == tally.vacuous ? "tested nothing" : found, folder);
+  fmt::print("\n{}: {}/index.html\n", harness::counted(std::ssize(tally.causes), "finding"),
+             folder);
 }
 
-std::vector<reports::TestCase> hunt_cases(const harness::Tally& tally, const std::string& folder) {
-  using Status = reports::TestCase::Status;
-  if (tally.causes.empty() && tally.runs == tally.vacuous)
-    return {{.name = "hunt", .status = Status::error, .message = "no run proved anything"}};
-  if (tally.causes.empty())
-    return {{.name = "hunt",
-             .status = tally.impact.any() ? Status::affected : Status::passed,
-             .message = tally.headline()}};
-
-  std::vector<reports::TestCase> cases;
-  for (const harness::Cause& cause : tally.causes) {
-    cases.push_back(
-        {.name = cause.symptoms.front(),
-         .status = cause.rule == harness::failure::crash ? Status::error : Status::failure,
-         .type = cause.rule,
-         .message = with_impact_prefix(cause, cause.sentence),
-         .details = cause.folder.empty() ? "" : folder + "/" + cause.folder});
-  }
-  return cases;
+ExitCode refuse_hunt(const Error& error) {
+  fmt::print(stderr, "{}\n", error.detail);
+  return ExitCode::usage;
 }
 
-ExitCode conclude_hunt(const HuntOptions& options, const Result<harness::Tally>& tally,
-                       ExitCode error_exit_code) {
-  if (!tally) {
-    fmt::print(stderr, "{}\n", tally.error().detail);
-    return error_exit_code;
-  }
-
-  if (options.json) {
-    fmt::print("{}", harness::tally_json(*tally));
-  } else {
-    print_hunt(options.program, *tally, hunt_folder_of(options),
-               options.first && !tally->causes.empty());
-  }
-
-  const ExitCode verdict =
-      tally->causes.empty() && tally->runs > tally->vacuous ? ExitCode::ok : ExitCode::failed;
-  return tell_ci(options.ci, "hunt", hunt_cases(*tally, hunt_folder_of(options)), tally->seconds,
-                 verdict);
-}
-
-Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::Options plan) {
+// `completed` has the error that has ended the hunt, which is that of an output or of a worker.
+ExitCode conclude_hunt(const HuntOptions& options, const harness::Tally& tally,
+                       const Result<>& completed) {
   const std::string folder = hunt_folder_of(options);
-  const Interruption interruption;
+  reports::Conclusion conclusion = harness::conclusion_of(tally, folder);
+  if (!completed && completed.error() == Errc::resource_exhausted) {
+    conclusion.add_further(
+        reports::Part::not_passed("workers", reports::Outcome::error, completed.error().detail));
+  } else {
+    conclusion.record_output("--out", completed);
+  }
+
+  const auto print = [&](const reports::Conclusion& concluded) {
+    if (options.json) return fmt::print("{}", harness::tally_json(tally, concluded));
+    print_hunt(options.program, tally, folder, options.first && !tally.causes.empty(), concluded);
+  };
+  return conclude(std::move(conclusion), options.ci, "hunt", tally.seconds, print);
+}
+
+// Checks the outputs before the work, so that the user does not wait for a finding that cannot be
+// saved.
+Result<> prepare_hunt_folder(const HuntOptions& options) {
+  return harness::prepare_folder(hunt_folder_of(options), {"index.html", "hunt.json"});
+}
+
+// Keeps the results so far in `latest`, also if it returns an error.
+Result<> hunt_with_progress(const HuntOptions& options, harness::Options plan,
+                            const Interruption& interruption, harness::Tally& latest) {
+  const std::string folder = hunt_folder_of(options);
   Progress progress("runs");
   double save_at = 0;
 
@@ -380,6 +369,7 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
                                           tally.causes.size()));
     if (tally.seconds < save_at) return {};
     save_at = tally.seconds + seconds_between_saves;
+    latest = tally;
     return harness::save_tally(folder, tally);
   };
 
@@ -400,6 +390,13 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
                        : saved.error().detail);
   };
 
+  plan.on_undecided = [&](const harness::Attempt& attempt) {
+    const std::string file = folder + "/no-verdict.toml";
+    progress.say(fmt::format("a run has no verdict; to replay it: {} run {} --seed {}",
+                             shell_quote(options.program.name), shell_quote(file), attempt.seed));
+    return harness::save_attempt(file, attempt);
+  };
+
   plan.on_given_up = [&](const harness::Scenario& profile, const std::string& refusal) {
     progress.say(fmt::format("{} gets no more runs: {}", profile.name, refusal));
   };
@@ -408,6 +405,7 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
     progress.say(fmt::format("found {} after {} and {:.1f} s", cause.rule,
                              runs_text(cause.first_run), cause.first_seconds));
     save_at = 0;
+    latest.add(cause);
     if (options.no_reports) return {};
     if (has_episodes(failure.scenario) && options.shrink_runs > 0)
       progress.say(fmt::format("its report follows after at most {} of shrinking (--shrink-runs)",
@@ -426,42 +424,48 @@ Result<harness::Tally> hunt_with_progress(const HuntOptions& options, harness::O
     return harness::report_cause(folder, options.program.name, cause, failure, why);
   };
 
-  harness::Tally tally = TRY(harness::hunt(plan));
-  if (plan.stop()) progress.say("interrupted; the same command resumes from the corpus");
-  TRY(harness::save_tally(folder, tally));
-  return tally;
+  TRY(harness::save_tally(folder, latest));
+  latest = TRY(harness::hunt(plan));
+  if (latest.was_interrupted) progress.say("interrupted; the same command resumes from the corpus");
+  return harness::save_tally(folder, latest);
 }
 
 }  // namespace
 
 ExitCode run_hunt(const HuntOptions& options) {
   Result<harness::Options> plan = hunt_plan_of(options);
-  if (!plan) return conclude_hunt(options, plan.error(), ExitCode::usage);
-
-  // Check this before the first run, so that the user does not wait for a finding that cannot be
-  // saved.
-  if (!prepare_ci(options.ci) || !std::ranges::all_of(plan->profiles, prepare_runs))
+  if (!plan) return refuse_hunt(plan.error());
+  if (!prepare_conclusion(options.ci) || !std::ranges::all_of(plan->profiles, prepare_runs))
     return ExitCode::usage;
+  Result<> ready = prepare_hunt_folder(options);
+  if (ready) ready = harness::prepare_folder(plan->corpus);
+  if (!ready) return refuse_hunt(ready.error());
 
+  const Interruption interruption;
   plan->inherited = harness::inherited_tally(hunt_folder_of(options), plan->profiles);
   for (const harness::Cause& cause : plan->inherited.causes)
     fmt::print(stderr, "{}/{}, which the last hunt found, still fails\n", hunt_folder_of(options),
                cause.folder);
 
-  Result<> saved = harness::save_tally(hunt_folder_of(options), plan->inherited);
-  if (saved) saved = harness::prepare_folder(plan->corpus);
-  if (!saved) return conclude_hunt(options, saved.error(), ExitCode::usage);
-  return conclude_hunt(options, hunt_with_progress(options, *std::move(plan)), ExitCode::internal);
+  harness::Tally tally = plan->inherited;
+  const Result<> completed = hunt_with_progress(options, *std::move(plan), interruption, tally);
+  return conclude_hunt(options, tally, completed);
 }
 
 ExitCode merge_hunts(const HuntOptions& options) {
-  return conclude_hunt(options, harness::merge(options.shards, hunt_folder_of(options)),
-                       ExitCode::usage);
+  if (!prepare_conclusion(options.ci)) return ExitCode::usage;
+  const std::string folder = hunt_folder_of(options);
+  const Result<std::vector<harness::Tally>> tallies = harness::load_shards(options.shards, folder);
+  const Result<> ready = tallies ? prepare_hunt_folder(options) : tallies.error();
+  if (!ready) return refuse_hunt(ready.error());
+
+  const harness::MergedHunts merged = harness::merge(options.shards, *tallies, folder);
+  return conclude_hunt(options, merged.sum, merged.written);
 }
 
 ExitCode list_for_hunt(const HuntOptions& options) {
   const Result<const harness::System*> system = hunted_system(options);
-  if (!system) return conclude_hunt(options, system.error(), ExitCode::usage);
+  if (!system) return refuse_hunt(system.error());
   Table table({"NAME", "WHAT"});
   const auto add = [&](std::string_view list, std::string_view name, std::string_view what) {
     if (list == options.listed) table.add({std::string(name), std::string(what)});

@@ -289,8 +289,11 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
         ->type_name("DIR");
     add_output_options(*each, options.json, options.ci);
     each->footer(
-        "Exit status: 0 nothing was found, 1 a finding or no run proved anything, 2 bad usage or "
-        "file, 5 internal error.");
+        "Exit status: 0 nothing was found, 1 a finding, or nothing was tested, 2 bad usage or "
+        "file,\n"
+        "5 internal error, or an output that was not written, 6 a run has no verdict, or a shard "
+        "is unfinished or missing,\n"
+        "130 interrupted with no finding so far.");
   }
 
   set_heading(

@@ -9,6 +9,7 @@
 #include "checkers/headline.h"
 #include "harness/campaign/tested_rows.h"
 #include "harness/faults/words.h"
+#include "harness/scenario/sampling.h"
 #include "reports/impact_json.h"
 
 namespace faultline::harness {
@@ -136,13 +137,8 @@ bool Campaign::found_enough() const {
 // it says. A saved failure needs each of its faults.
 bool Campaign::is_untested() const {
   if (violations_ > 0 || seeds_left_ > 0 || !scenario_.expect.finding.empty()) return false;
-  const auto tolerates = [this](std::string_view rule) {
-    return std::ranges::count(scenario_.tolerate, rule) > 0;
-  };
-  const bool is_tolerated =
-      tolerates(checkers::anomaly::not_performed) || tolerates(checkers::anomaly::vacuous);
   const bool has_missed = !omissions_.in_all_seeds().empty() || lacks_chaos();
-  return has_missed && (scenario_.retarget_from || !is_tolerated);
+  return has_missed && (scenario_.retarget_from || !tolerates_omissions(scenario_));
 }
 
 std::string Campaign::untested_text() const {

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
+#include "base/check.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
 #include "harness/faults/words.h"
@@ -70,30 +72,24 @@ Result<Tally> load_tally(const fs::path& folder) {
                                             folder.string(), tally.error().detail));
 }
 
-Result<> add_shard(Tally& sum, const fs::path& shard, const fs::path& folder) {
-  const Tally tally = TRY(load_tally(shard));
-  sum.add_metrics(tally);
-  for (const Cause& cause : tally.causes) {
-    if (sum.add(cause) && !cause.folder.empty())
-      TRY(copy_folder(shard / cause.folder, folder / cause.folder, false));
-  }
-  std::error_code absent;
-  return !fs::exists(shard / "corpus", absent)
-             ? Result<>()
-             : copy_folder(shard / "corpus", folder / "corpus", true);
+std::uint64_t shards_missing_from(const std::vector<HuntShard>& shards) {
+  std::map<std::uint64_t, std::uint64_t> present;  // By the size of their series.
+  for (const HuntShard& shard : shards) ++present[shard.count];
+  std::uint64_t missing = 0;
+  for (const auto& [count, found] : present) missing += count - std::min(count, found);
+  return missing;
 }
 
-reports::Overview overview_of(const Tally& tally) {
+reports::Overview overview_of(const Tally& tally, reports::Outcome outcome) {
   const std::size_t found = tally.causes.size();
-  const bool is_vacuous = found == 0 && tally.runs == tally.vacuous;
-  const std::string_view without_findings = is_vacuous ? "tested nothing" : "valid";
   reports::Overview overview{
       .name = "hunt",
-      .verdict = found > 0 ? "failed" : verdict_text(without_findings, tally.impact),
+      .verdict = outcome == reports::Outcome::passed ? verdict_text("valid", tally.impact)
+                                                     : std::string(words_of(outcome)),
       .headline = counted(static_cast<std::int64_t>(found), "finding") + " in " +
                   counted(static_cast<std::int64_t>(tally.runs), "run"),
-      .failed = found > 0 || is_vacuous,
-      .warns = tally.impact.any(),
+      .failed = is_failure(outcome),
+      .warns = tally.impact.any() || outcome == reports::Outcome::interrupted,
       .conditions = {tally.conditions.begin(), tally.conditions.end()},
       .own_rules = {tally.own_rules.begin(), tally.own_rules.end()},
       .statistics = tally.statistics};
@@ -163,23 +159,54 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
 
 Result<> save_tally(const fs::path& folder, const Tally& tally) {
   TRY(check_output(folder / "index.html"));
-  TRY(harness::save_output(folder / "hunt.json", tally_json(tally)));
-  TRY(save_overview(folder.string(), overview_of(tally)));
+  const reports::Conclusion concluded = conclusion_of(tally, folder.string());
+  TRY(harness::save_output(folder / "hunt.json", tally_json(tally, concluded)));
+  TRY(save_overview(folder.string(), overview_of(tally, concluded.verdict())));
   return write_index(folder.string());
 }
 
-Result<Tally> merge(std::span<const std::string> shards, const fs::path& folder) {
-  std::error_code ignored;  // add_shard() reports any problem with a folder.
+Result<std::vector<Tally>> load_shards(std::span<const std::string> shards,
+                                       const fs::path& folder) {
+  std::error_code ignored;  // load_tally() reports any problem with a folder.
   std::set<fs::path> named{fs::weakly_canonical(folder, ignored)};
   for (const std::string& shard : shards) {
     if (!named.insert(fs::weakly_canonical(shard, ignored)).second)
       return Error(Errc::invalid_argument,
                    shard + " is named twice, or is the folder of the result");
   }
-  Tally sum;
-  for (const std::string& shard : shards) TRY(add_shard(sum, shard, folder));
-  TRY(save_tally(folder, sum));
-  return sum;
+
+  std::vector<Tally> tallies;
+  for (const std::string& shard : shards) tallies.push_back(TRY(load_tally(shard)));
+  return tallies;
+}
+
+MergedHunts merge(std::span<const std::string> shards, std::span<const Tally> tallies,
+                  const fs::path& folder) {
+  ENSURE(shards.size() == tallies.size());
+  MergedHunts merged;
+  const auto note = [&](const Result<>& written) {
+    if (merged.written) merged.written = written;
+  };
+
+  Tally& sum = merged.sum;
+  for (std::size_t i = 0; i < shards.size(); ++i) {
+    const fs::path shard = shards[i];
+    sum.add_metrics(tallies[i]);
+    if (tallies[i].passed == 0 && tallies[i].untested.empty())
+      sum.untested.insert(shards[i] + ": no run proved anything");
+    for (const Cause& cause : tallies[i].causes) {
+      if (sum.add(cause) && !cause.folder.empty())
+        note(copy_folder(shard / cause.folder, folder / cause.folder, false));
+    }
+    std::error_code absent;
+    if (fs::exists(shard / "corpus", absent))
+      note(copy_folder(shard / "corpus", folder / "corpus", true));
+  }
+
+  sum.is_finished = std::ranges::all_of(tallies, &Tally::is_finished);
+  sum.missing_shards = shards_missing_from(sum.shards);
+  note(save_tally(folder, sum));
+  return merged;
 }
 
 }  // namespace faultline::harness

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 #include "harness/hunt/strategies.h"
@@ -31,9 +32,19 @@ Tally inherited_tally(const std::filesystem::path& folder,
 /// Writes hunt.json and index.html. Errors: io_error.
 Result<> save_tally(const std::filesystem::path& folder, const Tally& tally);
 
-/// Merges the folders of `shards` into `folder`, keeping one artifact for each cause and all
-/// corpora.
+/// Reads the tallies of `shards`, which are to be merged into `folder`.
 /// Errors: io_error; malformed; invalid_argument: a folder is named twice.
-Result<Tally> merge(std::span<const std::string> shards, const std::filesystem::path& folder);
+Result<std::vector<Tally>> load_shards(std::span<const std::string> shards,
+                                       const std::filesystem::path& folder);
+
+struct MergedHunts {
+  Tally sum;
+  Result<> written;
+};
+
+/// Adds up the `tallies` of `shards`, and writes the result into `folder`. It keeps one artifact
+/// for each cause, and all corpora.
+MergedHunts merge(std::span<const std::string> shards, std::span<const Tally> tallies,
+                  const std::filesystem::path& folder);
 
 }  // namespace faultline::harness

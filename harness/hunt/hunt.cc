@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "harness/hunt/corpus.h"
 #include "harness/hunt/profiles.h"
@@ -39,6 +42,11 @@ struct Profile {
   std::vector<std::string> probes{};  // The probes that this profile has reached.
   std::uint64_t planned = 0;
   std::uint64_t finished = 0;
+  std::uint64_t passed = 0;        // See Tally.
+  std::uint64_t idle = 0;          // The runs that were valid, but in which no fault had an effect.
+  std::uint64_t beyond_model = 0;  // The runs whose faults have left them without a verdict.
+  /// The [[fault]] tables that have had no effect so far: their descriptions, by id.
+  std::map<std::string, std::string> missed_faults{};
   std::uint64_t refused = 0;
   std::string last_refusal{};
   bool is_given_up = false;
@@ -85,6 +93,11 @@ class Hunt {
                 }} {
     for (const harness::Scenario& profile : options.profiles) {
       profiles_.push_back({&profile, Corpus(options.corpus, profile)});
+      if (options.own_profiles.contains(profile.name) && !tolerates_omissions(profile)) {
+        const SampledScenario sampled = sample(profile, 1);
+        profiles_.back().missed_faults.insert(sampled.stated_faults.begin(),
+                                              sampled.stated_faults.end());
+      }
       tally_.states.insert(profiles_.back().corpus.states().begin(),
                            profiles_.back().corpus.states().end());
       for (const reports::Row& row : profile.system->reporting().conditions(profile))
@@ -98,12 +111,14 @@ class Hunt {
       }
     }
 
+    tally_.shards = {options.shard};
+
     // A hunt that continues from a corpus must not repeat the hunt that created the corpus.
     // Runs of episodes leave no corpus, so there the number of the hunt tells the two apart.
     std::string stream = std::to_string(tally_.states.size());
     if (tally_.earlier_hunts > 0 && std::ranges::any_of(profiles_, &Profile::has_programs))
       stream += " after " + std::to_string(tally_.earlier_hunts);
-    random_ = RandomSource(options.seed).child(std::to_string(options.shard)).stream(stream);
+    random_ = RandomSource(options.seed).child(std::to_string(options.shard.index)).stream(stream);
   }
 
   Result<Tally> run() {
@@ -116,6 +131,10 @@ class Hunt {
       tally_.seconds = seconds();
       TRY(options_.on_progress(tally_));
     }
+
+    tally_.was_interrupted = options_.stop();
+    tally_.is_finished = !tally_.was_interrupted;
+    if (tally_.is_finished) note_untested();
     return tally_;
   }
 
@@ -190,6 +209,41 @@ class Hunt {
     }
   }
 
+  void note_untested() {
+    for (const Profile& profile : profiles_) {
+      const std::string& name = profile.scenario->name;
+      const bool is_missed =
+          profile.passed == 0 && (options_.own_profiles.contains(name) ||
+                                  (tally_.passed == 0 && profile.idle + profile.beyond_model > 0));
+      if (is_missed && profile.beyond_model > 0) {
+        if (tally_.undecided == 0)
+          tally_.undecided_reason = "the faults of " + name + " went beyond the fault model";
+        tally_.undecided += profile.beyond_model;
+      } else if (is_missed) {
+        tally_.untested.insert(name + (profile.idle > 0 ? ": no fault had an effect in any run"
+                                                        : ": no run proved anything"));
+      } else if (!profile.missed_faults.empty()) {
+        tally_.untested.insert(name + ": " + profile.missed_faults.begin()->second +
+                               " had no effect in any run");
+      }
+    }
+  }
+
+  Result<> count_evidence(Profile& profile, const Attempt& attempt, const HuntOutcome& run) {
+    for (const std::string& id : run.effective_faults) profile.missed_faults.erase(id);
+    if (run.verdict == RunResult::Outcome::vacuous) ++tally_.vacuous;
+    if (run.verdict == RunResult::Outcome::unknown && run.undecided.empty()) ++profile.beyond_model;
+    if (run.verdict == RunResult::Outcome::valid) {
+      const bool is_idle = run.effective_faults.empty() && has_faults(*profile.scenario);
+      ++(is_idle ? profile.idle : profile.passed);
+      if (!is_idle) ++tally_.passed;
+    }
+
+    if (run.undecided.empty() || !run.symptoms.empty() || ++tally_.undecided > 1) return {};
+    tally_.undecided_reason = run.undecided;
+    return options_.on_undecided(attempt);
+  }
+
   Result<> fork_at_rare_state() {
     Profile& profile = next_profile();
     if (profile.corpus.size() < mature_corpus_size) return {};
@@ -216,7 +270,7 @@ class Hunt {
   Result<> take(Profile& profile, Strategy strategy, const Attempt& attempt,
                 const HuntOutcome& run) {
     ++tally_.runs;
-    tally_.vacuous += run.vacuous ? 1 : 0;
+    TRY(count_evidence(profile, attempt, run));
     tally_.excused += run.has_excused_exit ? 1 : 0;
     tally_.affected += run.impact.any() ? 1 : 0;
     tally_.impact += run.impact;
@@ -244,6 +298,7 @@ class Hunt {
 
     // Mutations of a failing run would mostly find the same failure again.
     if (!run.symptoms.empty()) return take_failure(strategy, attempt, run);
+    if (!run.undecided.empty()) return {};
     return has_episodes(attempt.scenario) ? Result<>() : profile.corpus.offer(attempt, states);
   }
 

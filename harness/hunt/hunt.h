@@ -11,6 +11,7 @@
 #include <array>
 #include <cstdint>
 #include <functional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,6 +36,9 @@ constexpr bool allows_episodes(Strategy strategy) {
 
 struct Options {
   std::vector<harness::Scenario> profiles;  // Each profile gets about the same share of the work.
+  /// The names of the profiles that the user has written. Each of them, and each of its [[fault]]
+  /// tables, must be tested by some run. Of the other profiles, any one is enough.
+  std::set<std::string> own_profiles{};
   /// The causes that are already known. They are counted, but not reported again.
   Tally inherited{};
   Strategy strategy = Strategy::mixed;
@@ -42,13 +46,17 @@ struct Options {
   std::uint64_t runs_max = UINT64_MAX;
   bool until_first = false;  // Whether to stop at the first failure.
   std::uint64_t seed = 1;
-  std::uint64_t shard = 1;  // Hunts with different shard numbers make different runs.
+  HuntShard shard{};  // Hunts with different shard indexes make different runs.
   unsigned jobs = 1;
   std::string corpus;  // The corpus folder. If this is empty, the corpus is kept only in memory.
   /// Called when a failure has a new cause. Changes to `cause` are kept in the tally. An error ends
   /// the hunt.
   std::function<Result<>(Cause& cause, const Attempt& failure)> on_cause =
       [](Cause&, const Attempt&) { return Result<>(); };
+  /// Called for the first run without a verdict. An error ends the hunt.
+  std::function<Result<>(const Attempt& attempt)> on_undecided = [](const Attempt&) {
+    return Result<>();
+  };
   /// Called as soon as a run has ended that has episodes or has taken seconds, in any order.
   std::function<void(const Attempt& attempt, const HuntOutcome& run)> on_long_run =
       [](const Attempt&, const HuntOutcome&) {};

@@ -27,7 +27,8 @@ static void list_fields(const JsonFields& field, RunCost& it) {
 
 static void list_fields(const JsonFields& field, HuntOutcome& it) {
   field("cost", it.cost)("probes", it.probes)("events", it.events)("simulated_ns", it.simulated_ns);
-  field("vacuous", it.vacuous)("has_failed_check", it.has_failed_check);
+  field("verdict", it.verdict)("undecided", it.undecided)("effective_faults", it.effective_faults);
+  field("has_failed_check", it.has_failed_check);
   field("has_excused_exit", it.has_excused_exit)("refusal", it.refusal)("impact", it.impact);
   field("statistics", it.statistics)("symptoms", it.symptoms)("rule", it.rule);
   field("sentence", it.sentence);
@@ -115,16 +116,24 @@ std::string result_of(const harness::RunResult& result, const Coverage& coverage
 
   outcome.events = result.events;
   outcome.simulated_ns = result.simulated.count();
-  outcome.vacuous = result.outcome == harness::RunResult::Outcome::vacuous;
+  const SeedReport report = report_of(result);
+  outcome.verdict = report.outcome;
+  if (report.unchecked_clients && !report.has_left_fault_model())
+    outcome.undecided = report.unchecked_clients->reason;
+  outcome.effective_faults = result.effective_faults;
   outcome.has_failed_check = result.has_failed_check;
   outcome.has_excused_exit =
       find_exemption(result.exemptions, Exemption::Kind::excused_exit) != nullptr;
   outcome.refusal = result.refusal;
   outcome.impact = result.log.impact;
-  outcome.statistics = statistics_of(report_of(result), std::nullopt);
+  outcome.statistics = statistics_of(report, std::nullopt);
 
   for (const checkers::Finding& finding : result.findings) {
-    if (checkers::rule_of(finding.anomaly).severity == checkers::Severity::vacuous) continue;
+    const checkers::Severity severity = checkers::rule_of(finding.anomaly).severity;
+    if (severity == checkers::Severity::unknown && outcome.undecided.empty())
+      outcome.undecided = to_text(finding.sentence, result.history.names);
+    if (severity == checkers::Severity::vacuous || severity == checkers::Severity::unknown)
+      continue;
     if (outcome.symptoms.empty()) {
       outcome.rule = finding.anomaly;
       outcome.sentence = to_text(finding.sentence, result.history.names);
@@ -155,6 +164,7 @@ Result<HuntOutcomes> collect(const Runner& runner, std::size_t count,
     if (runner.stop()) return;  // The signal that ends the hunt also reaches the workers.
     HuntOutcome& outcome = outcomes[index].emplace();
     outcome.rule = endless.contains(index) ? endless_run : harness::failure::crash;
+    outcome.verdict = RunResult::Outcome::internal;
     outcome.symptoms = {how};
     outcome.statistics = statistics_of(report_of_crash(0, how), std::nullopt);
     outcome.sentence = "the process was " + how;

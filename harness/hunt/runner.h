@@ -14,6 +14,7 @@
 #include "checkers/impact.h"
 #include "harness/hunt/episodes.h"
 #include "harness/hunt/strategies.h"
+#include "harness/run/result.h"
 #include "reports/statistics.h"
 
 namespace faultline::harness {
@@ -26,10 +27,13 @@ struct HuntOutcome {
   std::uint64_t events = 0;
   std::int64_t simulated_ns = 0;
   RunCost cost;
-  bool vacuous = false;
-  bool has_failed_check = false;  // See RunResult.
-  bool has_excused_exit = false;  // See Exemption::Kind.
-  std::string refusal;            // See RunResult.
+  RunResult::Outcome verdict = RunResult::Outcome::unknown;
+  /// Why the run has no verdict. It is empty if its random faults have left the fault model.
+  std::string undecided;
+  std::vector<std::string> effective_faults;  // See RunResult.
+  bool has_failed_check = false;              // See RunResult.
+  bool has_excused_exit = false;              // See Exemption::Kind.
+  std::string refusal;                        // See RunResult.
   checkers::Impact impact;
   reports::Statistics statistics;
   // These fields mean the same as in Cause. They are empty unless the run failed.

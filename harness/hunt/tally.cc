@@ -4,7 +4,9 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <utility>
 
+#include "base/names/printable.h"
 #include "harness/faults/words.h"
 #include "harness/run/run.h"
 #include "reports/json_fields.h"
@@ -18,6 +20,10 @@ static void list_fields(const JsonFields& field, Cause& it) {
   field.required()("impact", it.impact)("all_symptoms", it.all_symptoms);
 }
 
+static void list_fields(const JsonFields& field, HuntShard& it) {
+  field.required()("index", it.index)("count", it.count);
+}
+
 static void list_fields(const JsonFields& field, Tally& it) {
   field.required()("profiles", it.profiles)("runs", it.runs)("forked", it.forked);
   field.required()("vacuous", it.vacuous)("affected", it.affected)("impact", it.impact);
@@ -27,6 +33,9 @@ static void list_fields(const JsonFields& field, Tally& it) {
   field.required()("own_rules", it.own_rules);
   // Older programs did not count these.
   field("events", it.events)("earlier_hunts", it.earlier_hunts)("excused", it.excused);
+  field("passed", it.passed)("undecided", it.undecided)("undecided_reason", it.undecided_reason);
+  field("untested", it.untested)("finished", it.is_finished)("shards", it.shards);
+  field("missing_shards", it.missing_shards);
 }
 
 namespace {
@@ -41,7 +50,43 @@ void absorb(Cause& known, const Cause& other) {
   known.all_symptoms.insert(other.all_symptoms.begin(), other.all_symptoms.end());
 }
 
+std::string count_of(std::uint64_t count, std::string_view noun) {
+  return counted(static_cast<std::int64_t>(count), noun);
+}
+
+reports::Part part_of_cause(const Cause& cause, const std::string& folder) {
+  reports::Part part = reports::Part::not_passed(cause.symptoms.front(), reports::Outcome::failed,
+                                                 cause.with_impact(cause.sentence));
+  part.rule = cause.rule;
+  if (!cause.folder.empty()) part.details = folder + "/" + cause.folder;
+  return part;
+}
+
+reports::Part part_without_findings(const Tally& tally) {
+  using enum reports::Outcome;
+  const auto ended = [](reports::Outcome outcome, std::string reason) {
+    return reports::Part::not_passed("hunt", outcome, std::move(reason));
+  };
+  if (tally.undecided > 0)
+    return ended(no_verdict, fmt::format("{} could not be checked: {}",
+                                         count_of(tally.undecided, "run"), tally.undecided_reason));
+  if (tally.was_interrupted) return ended(interrupted, "stopped before the end of its budget");
+  if (!tally.is_finished) return ended(no_verdict, "a hunt is not known to have run to its end");
+  if (tally.missing_shards > 0)
+    return ended(no_verdict, "the merge lacks " + count_of(tally.missing_shards, "shard"));
+  if (!tally.untested.empty()) return ended(tested_nothing, *tally.untested.begin());
+  if (tally.passed == 0) return ended(tested_nothing, "no run proved anything");
+
+  reports::Part part = reports::Part::done("hunt", tally.passed);
+  part.reason = tally.headline();
+  return part;
+}
+
 }  // namespace
+
+std::string Cause::with_impact(const std::string& text) const {
+  return impact.any() ? impact_text(impact) + "; " + text : text;
+}
 
 bool Cause::explains(const Cause& other) const {
   return shows(*this, other.symptoms.front()) || shows(other, symptoms.front());
@@ -80,6 +125,13 @@ void Tally::add_metrics(const Tally& other) {
   runs += other.runs;
   forked += other.forked;
   vacuous += other.vacuous;
+  passed += other.passed;
+  if (undecided == 0) undecided_reason = other.undecided_reason;
+  undecided += other.undecided;
+  untested.insert(other.untested.begin(), other.untested.end());
+  for (const HuntShard& shard : other.shards) {
+    if (!std::ranges::contains(shards, shard)) shards.push_back(shard);
+  }
   excused += other.excused;
   affected += other.affected;
   impact += other.impact;
@@ -111,8 +163,27 @@ std::string Tally::headline() const {
                       : "";
 }
 
-std::string tally_json(const Tally& tally) {
+reports::Conclusion conclusion_of(const Tally& tally, const std::string& folder) {
+  reports::Conclusion concluded(std::max<std::size_t>(tally.causes.size(), 1), "hunts");
+  for (const Cause& cause : tally.causes) concluded.add(part_of_cause(cause, folder));
+  if (tally.causes.empty()) concluded.add(part_without_findings(tally));
+
+  const reports::Outcome outcome = concluded.verdict();
+  std::string text =
+      fmt::format("{}: {} in {}",
+                  outcome == reports::Outcome::passed ? verdict_text("valid", tally.impact)
+                                                      : std::string(words_of(outcome)),
+                  count_of(tally.causes.size(), "finding"), count_of(tally.runs, "run"));
+  if (tally.causes.empty() && outcome != reports::Outcome::passed)
+    text += "; " + printable(concluded.reason());
+  if (tally.impact.any()) text += "; " + tally.headline();
+  concluded.set_headline(std::move(text));
+  return concluded;
+}
+
+std::string tally_json(const Tally& tally, const reports::Conclusion& concluded) {
   nlohmann::json json = to_json_value(tally);  // This type sorts the keys.
+  json["conclusion"] = reports::conclusion_json(concluded);
   json["never_reached"] = tally.never_reached();
   return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
 }

@@ -11,6 +11,7 @@
 
 #include "base/result.h"
 #include "checkers/impact.h"
+#include "reports/conclusion.h"
 #include "reports/statistics.h"
 
 namespace faultline::harness {
@@ -36,9 +37,19 @@ struct Cause {
   checkers::Impact impact{};             // The impact of the first failure.
   std::set<std::string> all_symptoms{};  // The symptoms of all failures with this cause.
 
+  /// Returns `text` after the impact, if there is one.
+  std::string with_impact(const std::string& text) const;
   /// Returns whether the two causes count as one. They do if the first symptom of either is among
   /// the symptoms of the other, because one bug may break a different rule first in each run.
   bool explains(const Cause& other) const;
+};
+
+/// The value of --shard.
+struct HuntShard {
+  std::uint64_t index = 1;
+  std::uint64_t count = 1;
+
+  bool operator==(const HuntShard&) const = default;
 };
 
 struct Tally {
@@ -47,8 +58,12 @@ struct Tally {
   /// The number of earlier hunts with these profiles in the same folder.
   std::uint64_t earlier_hunts = 0;
   std::uint64_t runs = 0;
-  std::uint64_t forked = 0;    // The runs that were branches of a running world.
-  std::uint64_t vacuous = 0;   // The runs that tested nothing.
+  std::uint64_t forked = 0;   // The runs that were branches of a running world.
+  std::uint64_t vacuous = 0;  // The runs that tested nothing.
+  /// The runs that are evidence: they were valid, and a fault had an effect if the profile has any.
+  std::uint64_t passed = 0;
+  std::uint64_t undecided =
+      0;  // The runs without a verdict, such as those that are too hard to check.
   std::uint64_t excused = 0;   // The runs in which damage has excused the exit of a server.
   std::uint64_t affected = 0;  // The runs that lost records, with or without a finding.
   checkers::Impact impact;     // The total impact of all runs.
@@ -63,6 +78,14 @@ struct Tally {
   /// The profiles' Reporting::conditions(), keyed by label.
   std::map<std::string, std::string> conditions;
   std::set<std::string> own_rules;  // The rules that the system itself defines.
+  std::string undecided_reason;     // That of the first such run.
+  /// A sentence for each profile or [[fault]] that the user has named, and that no run has tested.
+  std::set<std::string> untested;
+  /// Whether the hunt has reached its budget or another limit. For a merge, whether all have.
+  bool is_finished = false;
+  bool was_interrupted = false;  // It is not saved: to a merge, such a hunt is only unfinished.
+  std::vector<HuntShard> shards;
+  std::uint64_t missing_shards = 0;  // Only a merge sets this.
 
   /// Returns: whether the cause is new. A new cause is appended to `causes`. If `cause` links
   /// several known causes, they are merged.
@@ -77,7 +100,10 @@ struct Tally {
   std::string excused_text() const;
 };
 
-std::string tally_json(const Tally& tally);
+/// Returns a part for each cause, or else one for the whole hunt. `folder` holds the reports.
+reports::Conclusion conclusion_of(const Tally& tally, const std::string& folder);
+
+std::string tally_json(const Tally& tally, const reports::Conclusion& concluded);
 /// Errors: malformed.
 Result<Tally> tally_from_json(std::string_view text);
 

@@ -303,6 +303,11 @@ const std::string& pick_name(RandomStream random, const std::vector<std::string>
       });
 }
 
+bool tolerates_omissions(const Scenario& scenario) {
+  return std::ranges::contains(scenario.tolerate, checkers::anomaly::not_performed) ||
+         std::ranges::contains(scenario.tolerate, checkers::anomaly::vacuous);
+}
+
 SampledScenario sample(const Scenario& scenario, std::uint64_t seed) {
   SampledScenario sampled{scenario, RandomSource(seed)};
   if (scenario.buggify) sampled.scenario.buggify = sampled.stays(SwarmGroup::code, "buggify");

@@ -39,6 +39,9 @@ struct SampledScenario {
   void fix(const std::string& what, Range<std::int64_t>& range);
 };
 
+/// Returns whether the scenario passes although something that it states has not happened.
+bool tolerates_omissions(const Scenario& scenario);
+
 SampledScenario sample(const Scenario& scenario, std::uint64_t seed);
 
 /// Returns the random streams of the fault called `id`.

@@ -131,7 +131,7 @@ class Bench:
             capture_output=True,
             text=True,
         )
-        if ran.returncode not in (0, 1):
+        if ran.returncode not in (0, 1, 6):
             sys.exit(f"the hunt for {name} ended with status {ran.returncode}:\n{ran.stderr}")
         tally = json.loads(ran.stdout)
         cell.update(

@@ -104,7 +104,7 @@ class Hunt(InFolder):
                 time.sleep(0.05)
             hunt.send_signal(signal.SIGINT)  # as timeout(1) does: the process, then its group
             os.killpg(hunt.pid, signal.SIGINT)
-            self.assertEqual(hunt.wait(timeout=30), 0)
+            self.assertEqual(hunt.wait(timeout=30), 130)
         before = set(self.tally()["states"])
         (next(self.folder.glob("hunt/corpus/*")) / "damaged.toml").write_text("# seed [")
         self.call(0, "hunt", "--focus", "disk", "--runs", "2")

@@ -138,7 +138,8 @@ def slurm(program, folder):
         cluster.call("scancel", "--signal=KILL", "--full", f"{job}_2")
         until("the second shard to end", lambda: f"{job}_2" not in cluster.jobs())
         before, killed = corpus(), tally("hunt-2")
-        cluster.call(program, "hunt", "merge", "hunt-2", "--out", "of-killed")
+        # The tally of a killed shard can be merged, but it has no verdict.
+        cluster.call("sh", "-c", '"$0" hunt merge hunt-2 --out of-killed; [ $? = 6 ]', program)
         cluster.call("scontrol", "requeue", f"{job}_2")
         cluster.call(
             "sbatch", f"--dependency=afterany:{job}", "--wrap", f"{program} hunt merge hunt-*/"

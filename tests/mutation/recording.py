@@ -71,7 +71,7 @@ def hunt(system, focus, seconds, variables, runs_max=10**9, on_tick=lambda used:
                 on_tick(used)
             process.send_signal(signal.SIGTERM)
         printed.seek(0)
-        if process.returncode not in (0, 1):
+        if process.returncode not in (0, 1, 6, 130):
             sys.exit(f"the hunt of {system} ended with status {process.returncode}")
         tally = json.load(printed)
     # Ctrl-C ends a hunt in order, and its result would pass for that of a whole one.

@@ -290,7 +290,7 @@ def test_a_hunt_saves_each_run_that_fails_before_its_first_episode():
 def test_a_hunt_says_that_it_has_injected_nothing_and_names_the_probe():
     file = scenario('duration = "2s"\nepisodes = { length = "1s", when = ["add"] }\n[chaos.kill]')
     pathlib.Path(file).write_text(pathlib.Path(file).read_text().replace("^add", "^never"))
-    text = faultline("hunt", "--focus", file, "--runs=1", "--jobs=1").text
+    text = faultline("hunt", "--focus", file, "--runs=1", "--jobs=1", status=1).text
     assert "valid, but no fault was injected" in text and "never reached:\n  add\n" in text
 
 

@@ -26,6 +26,8 @@ harness::Scenario small_profile(const std::string& more = {}) {
   )" + more);
 }
 
+std::string saved_json(const Tally& tally) { return tally_json(tally, conclusion_of(tally, "")); }
+
 Cause cause_with(std::vector<std::string> symptoms) {
   Cause cause;
   cause.failures[symptoms.front()] = 1;
@@ -130,13 +132,13 @@ TEST_CASE("hunt: failures are grouped by their first symptom, not by a common co
   CHECK(tally.add(cause_with({"replicas-differ", "lost-write"})));
   CHECK_FALSE(tally.add(cause_with({"lost-write"})));
   CHECK(tally.add(cause_with({"two-votes-in-term", "lost-write"})));
-  CHECK(tally_from_json(tally_json(tally))->causes.front().failures.size() == 2);
+  CHECK(tally_from_json(saved_json(tally))->causes.front().failures.size() == 2);
   tally.causes.front().folder = "../elsewhere";
-  CHECK_FALSE(tally_from_json(tally_json(tally)).has_value());
+  CHECK_FALSE(tally_from_json(saved_json(tally)).has_value());
 }
 
 TEST_CASE("hunt: a tally of an older program lacks some counts, and can be read") {
-  std::string text = tally_json({});
+  std::string text = saved_json({});
   for (const char* key : {"earlier_hunts", "excused"}) text.insert(text.find(key), "no_");
   CHECK(tally_from_json(text).has_value());
 }
@@ -161,7 +163,7 @@ TEST_CASE(
   options.jobs = 2;
   const double simulated = hunt(options)->simulated_seconds;
   CHECK(hunt(options)->simulated_seconds == simulated);
-  options.shard = 2;
+  options.shard = {2, 2};
   CHECK(hunt(options)->simulated_seconds != simulated);
 }
 
