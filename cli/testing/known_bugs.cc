@@ -7,14 +7,18 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <utility>
 
 #include "base/suggest.h"
+#include "cli/common/conclude.h"
+#include "cli/common/interruption.h"
 #include "cli/testing/scenario_input.h"
 #include "harness/campaign/encoding.h"
 #include "harness/campaign/seed_report.h"
 #include "harness/campaign/worker_pool.h"
 #include "harness/run/run.h"
 #include "harness/scenario/scenario_file.h"
+#include "reports/conclusion.h"
 #include "reports/json_text.h"
 
 namespace faultline::cli {
@@ -30,10 +34,9 @@ struct BugVerdict {
   std::optional<std::uint64_t> seed;  // The first seed that shows the bug.
   double seconds = 0;                 // The duration of the search.
   std::vector<std::string> seen;      // The anomalies found, such as "lost-write (log checker)".
+  std::uint64_t hunted_seeds = 0;     // This and the next one count the seeds that have ended.
   std::uint64_t clean_seeds = 0;
   std::vector<std::uint64_t> dirty;  // The seeds that are not valid even without the bug.
-
-  bool passed() const { return seed.has_value() && dirty.empty(); }
 };
 
 /// Returns the folder's scenarios, sorted by file name. Each scenario must have exactly one bug.
@@ -92,7 +95,8 @@ Result<> choose(std::vector<harness::Scenario>& scenarios, const std::vector<std
 
 class BugTester {
  public:
-  explicit BugTester(const KnownBugsOptions& options) : options_(options), jobs_(options.jobs) {}
+  BugTester(const KnownBugsOptions& options, const Interruption& interruption)
+      : options_(options), interruption_(interruption), jobs_(options.jobs) {}
 
   BugVerdict test(const harness::Scenario& scenario) const {
     BugVerdict verdict;
@@ -101,13 +105,15 @@ class BugTester {
 
     harness::Scenario without = scenario;
     without.bugs.clear();
-    verdict.clean_seeds = options_.clean;
     if (options_.clean == 0) return verdict;
+    std::vector<std::uint64_t> undecided;
     for (const harness::SeedReport& report : run(without, {1, options_.clean})) {
-      const bool valid =
-          report.crash.empty() && report.outcome == harness::SeedReport::Outcome::valid;
-      if (!valid) verdict.dirty.push_back(report.seed);
+      ++verdict.clean_seeds;
+      if (report.outcome != harness::SeedReport::Outcome::valid)
+        (report.has_left_fault_model() ? undecided : verdict.dirty).push_back(report.seed);
     }
+    // As in a campaign, random faults may take some seeds beyond the fault model, but not all.
+    if (undecided.size() == verdict.clean_seeds) verdict.dirty = undecided;
     return verdict;
   }
 
@@ -115,17 +121,19 @@ class BugTester {
   void hunt(const harness::Scenario& scenario, BugVerdict& verdict) const {
     const auto started = std::chrono::steady_clock::now();
     std::uint64_t portion = first_batch_size;
-    for (std::uint64_t first = options_.seeds.first; first <= options_.seeds.last && !verdict.seed;
-         first += portion) {
-      portion =
-          first == options_.seeds.first ? first_batch_size : std::min(portion * 2, batch_size_max);
-      for (const harness::SeedReport& report :
-           run(scenario, {first, std::min(first + portion - 1, options_.seeds.last)})) {
+    for (std::uint64_t left = options_.seeds.size();
+         left > 0 && !verdict.seed && !interruption_.requested();) {
+      const std::uint64_t first = options_.seeds.last - (left - 1);
+      const std::uint64_t count = std::min(portion, left);
+      for (const harness::SeedReport& report : run(scenario, {first, first + (count - 1)})) {
+        ++verdict.hunted_seeds;
         if (!report.failed(scenario.expect.finding)) continue;
         verdict.seed = report.seed;
         verdict.seen = sightings(report);
         break;
       }
+      left -= count;
+      portion = std::min(portion * 2, batch_size_max);
     }
     verdict.seconds =
         std::chrono::duration<double>(std::chrono::steady_clock::now() - started).count();
@@ -159,6 +167,7 @@ class BugTester {
                reports.push_back(harness::report_of_crash(seed, std::move(how)));
              },
          .on_tick = [] {},
+         .enough = [this] { return interruption_.requested(); },
          // A known bug is likely to fail an assertion, so that output is suppressed. It is printed
          // when no bug is enabled.
          .quiet = !scenario.bugs.empty()});
@@ -170,6 +179,7 @@ class BugTester {
   }
 
   const KnownBugsOptions& options_;
+  const Interruption& interruption_;
   const unsigned jobs_;
 };
 
@@ -177,12 +187,27 @@ std::string clean_text(const BugVerdict& verdict) {
   if (!verdict.dirty.empty())
     return fmt::format("{} of {} NOT valid, seed {} first", verdict.dirty.size(),
                        verdict.clean_seeds, verdict.dirty.front());
-  return fmt::format("{} valid", verdict.clean_seeds);
+  return verdict.clean_seeds == 0 ? "not run" : fmt::format("{} valid", verdict.clean_seeds);
 }
 
-void print(const BugVerdict& verdict, std::uint64_t hunted) {
+reports::Part part_of_bug(const BugVerdict& verdict, const KnownBugsOptions& options) {
+  const auto ended = [&](reports::Outcome outcome, const std::string& reason) {
+    return reports::Part::not_passed(verdict.name, outcome, verdict.name + ": " + reason);
+  };
+  const bool has_hunted = verdict.seed || verdict.hunted_seeds == options.seeds.size();
+  if (!has_hunted || verdict.clean_seeds != options.clean)
+    return ended(reports::Outcome::error, "no worker process is available");
+  if (!verdict.seed)
+    return ended(reports::Outcome::failed,
+                 fmt::format("not found in {} seeds", verdict.hunted_seeds));
+  if (!verdict.dirty.empty())
+    return ended(reports::Outcome::failed, "without it, " + clean_text(verdict));
+  return reports::Part::done(verdict.name, verdict.seen.size());
+}
+
+void print(const BugVerdict& verdict) {
   const std::string seed =
-      verdict.seed ? std::to_string(*verdict.seed) : fmt::format("NOT in {}", hunted);
+      verdict.seed ? std::to_string(*verdict.seed) : fmt::format("NOT in {}", verdict.hunted_seeds);
   std::printf("%s", fmt::format("{:<32}{:>12}{:>10.1f}  {:<22}  {}\n", verdict.name, seed,
                                 verdict.seconds, clean_text(verdict), fmt::join(verdict.seen, ", "))
                         .c_str());
@@ -199,10 +224,16 @@ nlohmann::ordered_json json_of(const BugVerdict& verdict) {
   return json;
 }
 
-void list_bugs(const KnownBugsOptions& options, const TestProgram& program) {
+ExitCode list_bugs(const KnownBugsOptions& options, const TestProgram& program) {
   std::vector<const Bug*> bugs;
   for (const harness::System* system : program.systems)
     std::ranges::copy(system->catalog().bugs, std::back_inserter(bugs));
+  for (const std::string& name : options.only) {
+    if (std::ranges::contains(bugs, name, &Bug::name)) continue;
+    fmt::print(stderr, "--only {}: there is no such bug; `known-bugs --list` names all\n", name);
+    return ExitCode::usage;
+  }
+
   nlohmann::ordered_json json = nlohmann::ordered_json::array();
   for (const Bug* known : bugs) {
     if (!options.only.empty() && std::ranges::count(options.only, known->name) == 0) continue;
@@ -211,6 +242,60 @@ void list_bugs(const KnownBugsOptions& options, const TestProgram& program) {
       fmt::print("{}\n  mistake: {}\n  rule:    {}\n", known->name, known->mistake, known->rule);
   }
   if (options.json) fmt::print("{}\n", reports::json_text(json, 2));
+  return ExitCode::ok;
+}
+
+// The JSON is an array, so each of its elements has the conclusion of the whole command. The bugs
+// that an interruption has left out are elements too.
+void print_bugs_json(const std::vector<BugVerdict>& verdicts, std::size_t tested,
+                     const reports::Conclusion& concluded) {
+  nlohmann::ordered_json json = nlohmann::ordered_json::array();
+  for (const BugVerdict& verdict : verdicts) {
+    const bool is_tested = json.size() < tested;
+    json.push_back(json_of(verdict));
+    json.back()["tested"] = is_tested;
+    json.back()["conclusion"] = conclusion_json(concluded);
+  }
+  fmt::print("{}\n", reports::json_text(json, 2));
+}
+
+ExitCode test_bugs(const KnownBugsOptions& options,
+                   const std::vector<harness::Scenario>& scenarios) {
+  const Interruption interruption;
+  const BugTester tester(options, interruption);
+  if (!options.json)
+    fmt::print("{:<32}{:>12}{:>10}  {:<24}{}\n", "bug", "found in seed", "seconds", "without it",
+               "seen as");
+
+  std::vector<BugVerdict> verdicts(scenarios.size());
+  for (std::size_t i = 0; i < scenarios.size(); ++i) verdicts[i].name = scenarios[i].bugs.front();
+  reports::Conclusion conclusion(scenarios.size(), "bugs");
+  std::size_t tested = 0;
+  std::size_t passed = 0;
+  double seconds = 0;
+  for (; tested < scenarios.size(); ++tested) {
+    const BugVerdict verdict = tester.test(scenarios[tested]);
+    if (interruption.requested()) break;
+    const reports::Part part = part_of_bug(verdict, options);
+    conclusion.add(part);
+    passed += part.outcome() == reports::Outcome::passed ? 1 : 0;
+    seconds += verdict.seconds;
+    verdicts[tested] = verdict;
+    if (!options.json) print(verdict);
+  }
+
+  if (interruption.requested()) conclusion.interrupt();
+  const reports::Outcome outcome = conclusion.verdict();
+  const std::string count = fmt::format("{} of {} as they should be", passed, scenarios.size());
+  conclusion.set_headline(
+      outcome == reports::Outcome::passed
+          ? count
+          : fmt::format("{}: {}; {}", words_of(outcome), count, conclusion.reason()));
+  return conclude(std::move(conclusion), options.ci, "known-bugs", seconds,
+                  [&](const reports::Conclusion& concluded) {
+                    if (options.json) return print_bugs_json(verdicts, tested, concluded);
+                    fmt::print("{}\n", headline_for(stdout, concluded));
+                  });
 }
 
 }  // namespace
@@ -227,10 +312,7 @@ ExitCode known_bugs(const KnownBugsOptions& options) {
     program.systems = {*named};
   }
 
-  if (options.list) {
-    list_bugs(options, program);
-    return ExitCode::ok;
-  }
+  if (options.list) return list_bugs(options, program);
 
   Result<std::vector<harness::Scenario>> scenarios = bug_scenarios(program, options.folder);
   if (scenarios) {
@@ -242,31 +324,7 @@ ExitCode known_bugs(const KnownBugsOptions& options) {
     return ExitCode::usage;
   }
 
-  const BugTester tester(options);
-  nlohmann::ordered_json json = nlohmann::ordered_json::array();
-  if (!options.json) {
-    std::printf("%s", fmt::format("{:<32}{:>12}{:>10}  {:<24}{}\n", "bug", "found in seed",
-                                  "seconds", "without it", "seen as")
-                          .c_str());
-  }
-
-  std::size_t passed = 0;
-  for (const harness::Scenario& scenario : *scenarios) {
-    const BugVerdict verdict = tester.test(scenario);
-    passed += verdict.passed() ? 1 : 0;
-    if (options.json) {
-      json.push_back(json_of(verdict));
-    } else {
-      print(verdict, options.seeds.size());
-    }
-  }
-
-  if (options.json) {
-    std::printf("%s\n", reports::json_text(json, 2).c_str());
-  } else {
-    std::printf("%zu of %zu as they should be\n", passed, scenarios->size());
-  }
-  return passed == scenarios->size() ? ExitCode::ok : ExitCode::safety_violated;
+  return prepare_conclusion(options.ci) ? test_bugs(options, *scenarios) : ExitCode::usage;
 }
 
 }  // namespace faultline::cli

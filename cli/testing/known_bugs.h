@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/common/ci_output.h"
 #include "cli/testing/test_program.h"
 #include "harness/campaign/worker_pool.h"
 #include "reports/exit_code.h"
@@ -22,6 +23,7 @@ struct KnownBugsOptions {
   unsigned jobs = 1;
   bool list = false;  // Whether to print the bugs instead of running their scenarios.
   bool json = false;
+  CiOptions ci;
 };
 
 ExitCode known_bugs(const KnownBugsOptions& options);

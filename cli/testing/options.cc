@@ -155,14 +155,15 @@ void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
       ->check(CLI::Range(1, 10'000))
       ->capture_default_str();
   add_jobs_option(*sub, options.jobs);
-  sub->add_flag("--json", options.json, "Print the result as JSON");
+  add_output_options(*sub, options.json, options.ci);
 
   set_heading(*sub, "Search", {"--rule", "--budget", "--tries", "--jobs"});
-  set_heading(*sub, "Output", {"--out", "--json"});
   sub->footer(
       "Ctrl-C stops the search as well, and the smallest scenario so far is written.\n"
-      "Exit status: 0 written, 1 the seed does not fail, or not by that rule, 2 bad usage or file, "
-      "5 internal error.");
+      "Exit status: 0 written, 1 the seed does not fail, or not by that rule, 2 bad usage or "
+      "file,\n"
+      "5 internal error, or an output that was not written, 6 the budget ended before the first "
+      "run did, 130 interrupted.");
   sub->callback([&] { command = [&] { return shrink(options); }; });
 }
 
@@ -188,14 +189,14 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
                   "Folder for the report; default: that of FAILURE, if its own run is explained")
       ->type_name("DIR");
   add_jobs_option(*sub, options.jobs);
-  sub->add_flag("--json", options.json, "Print the result as JSON");
+  add_output_options(*sub, options.json, options.ci);
 
   set_heading(*sub, "Search", {"--rule", "--budget", "--branches", "--no-shrink", "--jobs"});
-  set_heading(*sub, "Output", {"--out", "--json"});
   sub->footer(
       "Ctrl-C ends the experiments, and prints the results so far. Guide: docs/testing/why.md\n"
       "Exit status: 0 explained, 1 the seed does not fail, or not by that rule, 2 bad usage or "
-      "file, 5 internal error.");
+      "file,\n"
+      "5 internal error, or an output that was not written, 130 interrupted.");
   sub->callback([&] { command = [&] { return why(options); }; });
 }
 
@@ -212,8 +213,9 @@ void add_report(CLI::App& app, ReportOptions& options, Command& command) {
       ->type_name("FILE");
   set_heading(*sub, "Output", {"--format", "--out"});
   sub->footer(
-      "Exit status: 0 written, whatever the verdict, 2 bad usage or file, 5 internal error. Guide: "
-      "docs/testing/reports.md");
+      "Exit status: 0 written, whatever the verdict, 2 bad usage or file, 5 internal error, or the "
+      "output was not written.\n"
+      "Guide: docs/testing/reports.md");
   sub->callback([&] { command = [&] { return report(options); }; });
 }
 
@@ -235,10 +237,11 @@ void add_known_bugs(CLI::App& app, KnownBugsOptions& options, Command& command) 
                   "A folder with one scenario for each bug; default: the built-in ones")
       ->type_name("DIR");
   add_jobs_option(*sub, options.jobs);
-  sub->add_flag("--json", options.json, "Print the result as JSON");
+  add_output_options(*sub, options.json, options.ci);
   sub->footer(
       "Exit status: 0 each bug was found and all runs without it were valid, 1 otherwise, 2 bad "
-      "usage or file.");
+      "usage or file,\n"
+      "5 internal error, or an output that was not written, 130 interrupted.");
   sub->callback([&] { command = [&] { return known_bugs(options); }; });
 }
 

@@ -8,9 +8,13 @@
 #include <cstdio>
 #include <filesystem>
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "base/shell_quote.h"
+#include "cli/common/conclude.h"
+#include "cli/common/interruption.h"
 #include "cli/testing/consent.h"
+#include "cli/testing/investigation_end.h"
 #include "cli/testing/scenario_input.h"
 #include "cli/testing/why.h"
 #include "harness/campaign/files.h"
@@ -19,7 +23,6 @@
 #include "harness/shrink/real_failure.h"
 #include "reports/explanation_text.h"
 #include "reports/impact_json.h"
-#include "reports/json_text.h"
 
 namespace faultline::cli {
 namespace {
@@ -63,7 +66,8 @@ Result<> check_out(const ShrinkOptions& options, const std::string& out) {
 }
 
 // Returns a simulated failure with the finding of a real run. Errors: not_found.
-Result<harness::Failure> simulated_failure(harness::Failure real, const ShrinkOptions& options) {
+Result<harness::Failure> simulated_failure(harness::Failure real, const ShrinkOptions& options,
+                                           const Interruption& interruption) {
   constexpr Duration usual_budget = 45s;
   if (!options.rule.empty()) real.real_reason = {options.rule, ""};
   const checkers::Rule* const rule = checkers::find_rule(real.real_reason.rule);
@@ -76,13 +80,14 @@ Result<harness::Failure> simulated_failure(harness::Failure real, const ShrinkOp
   const auto deadline = std::chrono::steady_clock::now() + budget;
   fmt::print(stderr, "searching the simulator for the real run's {}, for up to {} s\n",
              rule->anomaly, budget / 1s);
-  harness::RealFailureSearch search = harness::search_seed_for(
-      real, options.jobs, [&] { return std::chrono::steady_clock::now() >= deadline; });
+  harness::RealFailureSearch search = harness::search_seed_for(real, options.jobs, [&] {
+    return interruption.requested() || std::chrono::steady_clock::now() >= deadline;
+  });
   if (search.found) return *std::move(search.found);
   return Error(
       Errc::not_found,
       fmt::format(
-          "no seed found: none of {} simulated runs with these faults has {}.\n"
+          "no seed found: none of {} simulated runs with these faults has {}. "
           "That may be a gap in the simulator, or a rare timing: --budget 10m searches longer.",
           search.runs, rule->anomaly));
 }
@@ -173,15 +178,16 @@ ExitCode shrink(const ShrinkOptions& options) {
     std::fprintf(stderr, "%s\n", writable.error().detail.c_str());
     return ExitCode::usage;
   }
-  if (!prepare_runs(failure->scenario)) return ExitCode::usage;
+  if (!prepare_conclusion(options.ci) || !prepare_runs(failure->scenario)) return ExitCode::usage;
+  const Interruption interruption;
+  const auto end = [&, seed = failure->seed] {
+    return InvestigationEnd{"shrink", seed, interruption.requested(), options.json, options.ci};
+  };
 
   failure->rule = options.rule;
   const bool is_real = failure->as_run.has_value();
-  if (is_real) failure = simulated_failure(*failure, options);
-  if (!failure) {
-    fmt::print(stderr, "{}\n", failure.error().detail);
-    return ExitCode::failed;
-  }
+  if (is_real) failure = simulated_failure(*failure, options, interruption);
+  if (!failure) return end().without_result(failure.error());
 
   const auto started = std::chrono::steady_clock::now();
   const auto elapsed = [&] { return std::chrono::steady_clock::now() - started; };
@@ -196,13 +202,7 @@ ExitCode shrink(const ShrinkOptions& options) {
   const Result<ShrunkFile> result =
       small ? save_shrunk(*small, out, std::chrono::duration<double>(elapsed()).count())
             : small.error();
-  if (!result) {
-    std::fprintf(stderr, "seed %llu: %s\n", static_cast<unsigned long long>(failure->seed),
-                 result.error().detail.c_str());
-    const Errc code = result.error().code;
-    return code == Errc::not_found || code == Errc::cancelled ? ExitCode::failed
-                                                              : ExitCode::internal;
-  }
+  if (!result) return end().without_result(result.error());
 
   nlohmann::ordered_json json = shrunk_json(*result);
   std::string text = shrunk_text(*result);
@@ -212,8 +212,7 @@ ExitCode shrink(const ShrinkOptions& options) {
     text = fmt::format("{}\nWhy {}:\n{}\n{}", failure->origin, small->rule,
                        reports::chain_text(small->explanation), text);
   }
-  fmt::print("{}", options.json ? reports::json_text(json, 2) + "\n" : text);
-  return ExitCode::ok;
+  return end().with_result(result->shrunk.runs, text, std::move(json));
 }
 
 }  // namespace faultline::cli

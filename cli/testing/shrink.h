@@ -7,6 +7,7 @@
 #include <string>
 
 #include "base/result.h"
+#include "cli/common/ci_output.h"
 #include "cli/testing/failure_input.h"
 #include "harness/scenario/scenario.h"
 #include "harness/shrink/shrink.h"
@@ -23,6 +24,7 @@ struct ShrinkOptions {
   std::uint64_t tries = 64;    // The maximum number of seeds to try for each smaller scenario.
   std::int64_t budget_ns = 0;  // The time limit for the search. Zero means no limit.
   bool json = false;
+  CiOptions ci;
 };
 
 ExitCode shrink(const ShrinkOptions& options);

@@ -5,23 +5,42 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "cli/common/conclude.h"
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
+#include "cli/testing/investigation_end.h"
 #include "cli/testing/scenario_input.h"
 #include "harness/report/artifact.h"
 #include "harness/scenario/scenario_file.h"
 #include "reports/explanation_text.h"
 #include "reports/impact_json.h"
 #include "reports/json_fields.h"
-#include "reports/json_text.h"
 #include "reports/text.h"
 
 namespace faultline::cli {
 namespace {
 
-ExitCode give_up_why(const std::string& message, ExitCode code) {
+ExitCode refuse_why(const std::string& message) {
   fmt::print(stderr, "{}\n", message);
-  return code;
+  return ExitCode::usage;
+}
+
+std::string why_text(const harness::Failure& failure, bool is_interrupted) {
+  const reports::Explanation& explanation = failure.explanation;
+  std::string text;
+  if (failure.impact_as_found && failure.impact_as_found->any())
+    text = impact_text(*failure.impact_as_found) + "\n";
+  text += explanation.complete && !failure.origin.empty() ? failure.origin + "\n"
+                                                          : origin_text(failure);
+
+  const char* const stopped =
+      is_interrupted ? "; stopped before the end" : "; stopped before the end (--budget)";
+  text += fmt::format("{} experiments with seed {}{}.\n\n{}{}", explanation.runs, failure.seed,
+                      explanation.complete ? "" : stopped, reports::explanation_text(explanation),
+                      conditions_text(failure.scenario));
+  if (!failure.written_to.empty())
+    text += fmt::format("\nreport: {}/report.html\n", failure.written_to);
+  return text;
 }
 
 }  // namespace
@@ -61,12 +80,13 @@ nlohmann::ordered_json explained_json(const harness::Failure& failure) {
 
 ExitCode why(const WhyOptions& options) {
   Result<harness::Failure> asked = load_failure(options.failure);
-  if (!asked) return give_up_why(asked.error().detail, ExitCode::usage);
+  if (!asked) return refuse_why(asked.error().detail);
   if (const Result<> ready =
           options.out.empty() ? Result<>() : harness::prepare_artifact_folder(options.out);
       !ready)
-    return give_up_why("--out " + ready.error().detail, ExitCode::usage);
-  if (!prepare_runs(asked->scenario)) return ExitCode::usage;
+    return refuse_why("--out " + ready.error().detail);
+  if (!prepare_conclusion(options.ci) || !prepare_runs(asked->scenario)) return ExitCode::usage;
+  const Interruption interruption;
 
   const std::string report_folder = asked->folder;
   if (!options.rule.empty()) {
@@ -85,38 +105,21 @@ ExitCode why(const WhyOptions& options) {
                .out = options.out,
                .jobs = options.jobs,
                .branches = options.branches});
-  if (!failure) {
-    if (failure.error() == Errc::already_exists)
-      return give_up_why(failure.error().detail, ExitCode::usage);
-    return give_up_why(fmt::format("seed {}: {}", asked->seed, failure.error().detail),
-                       failure.error() == Errc::not_found ? ExitCode::failed : ExitCode::internal);
-  }
+  const InvestigationEnd end{"why", asked->seed, interruption.requested(), options.json,
+                             options.ci};
+  if (!failure) return end.without_result(failure.error());
 
-  const reports::Explanation& explanation = failure->explanation;
-  if (options.json) {
-    fmt::print("{}\n", reports::json_text(explained_json(*failure), 2));
-  } else {
-    if (const std::optional<checkers::Impact>& impact = failure->impact_as_found;
-        impact && impact->any())
-      fmt::print("{}\n", impact_text(*impact));
-    fmt::print("{}{} experiments with seed {}{}.\n\n{}",
-               explanation.complete && !failure->origin.empty() ? failure->origin + "\n"
-                                                                : origin_text(*failure),
-               explanation.runs, failure->seed,
-               explanation.complete ? "" : "; stopped before the end (--budget)",
-               reports::explanation_text(explanation));
-    fmt::print("{}", conditions_text(failure->scenario));
-  }
-
-  if (!failure->written_to.empty()) {
-    fmt::print(options.json ? stderr : stdout, "\nreport: {}/report.html\n", failure->written_to);
-  } else if (!report_folder.empty()) {
+  if (!failure->written_to.empty() && options.json)
+    fmt::print(stderr, "\nreport: {}/report.html\n", failure->written_to);
+  const ExitCode code =
+      end.with_result(failure->explanation.chain.size(), why_text(*failure, end.is_interrupted),
+                      explained_json(*failure));
+  if (failure->written_to.empty() && !report_folder.empty())
     fmt::print(
         stderr,
         "\nThe report in {} is unchanged. Pass --out DIR to write one with this explanation.\n",
         report_folder);
-  }
-  return ExitCode::ok;
+  return code;
 }
 
 }  // namespace faultline::cli

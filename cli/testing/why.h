@@ -6,6 +6,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
+#include "cli/common/ci_output.h"
 #include "cli/testing/failure_input.h"
 #include "reports/exit_code.h"
 
@@ -20,6 +21,7 @@ struct WhyOptions {
   std::uint32_t branches = 16;
   unsigned jobs = 1;
   bool json = false;
+  CiOptions ci{};
 };
 
 ExitCode why(const WhyOptions& options);

@@ -105,7 +105,7 @@ def test_ctrl_c_keeps_the_smallest_so_far():
         output, _ = search.communicate(timeout=60)
     finally:
         search.kill()
-    assert search.returncode == 0, search.returncode
+    assert search.returncode == 130, search.returncode
     report = json.loads(output)
     assert report["minimal"] is False, output
     faultline("run", report["file"], "--seed", report["seed"], status=1)
