@@ -8,11 +8,14 @@
 #include <cstdlib>
 #include <filesystem>
 #include <map>
+#include <utility>
 
+#include "cli/common/conclude.h"
 #include "cli/testing/scenario_input.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
 #include "harness/report/index.h"
+#include "reports/conclusion.h"
 #include "reports/html/ci.h"
 #include "reports/html/exports.h"
 
@@ -34,7 +37,7 @@ bool overrides_run(const FailureArgument& argument) {
 
 /// Returns the existing report if the argument does not change its run. Otherwise runs the
 /// scenario to generate a report.
-Result<std::string> html_of(const FailureArgument& argument) {
+Result<std::string> html_of(const FailureArgument& argument, reports::Conclusion& conclusion) {
   InputFile input = TRY(read_input(argument.program, failure_file(argument.path)));
   if (reports::is_html(input.text) && !overrides_run(argument)) return std::move(input.text);
 
@@ -44,6 +47,8 @@ Result<std::string> html_of(const FailureArgument& argument) {
     return Error(Errc::io_error, folder + ": cannot be made");
   const Result<harness::Failure> written =
       harness::investigate(failure, {.out = folder, .must_fail = false});
+  if (!written && written.error() == Errc::io_error)
+    conclusion.record_output("report.html", written.error());
   Result<std::string> page =
       written ? harness::load_text(folder + "/report.html") : written.error();
   std::filesystem::remove_all(folder);
@@ -55,9 +60,9 @@ std::string for_ci(const std::string& format, const std::vector<reports::TestCas
                            : reports::github_annotations("faultline", cases);
 }
 
-Result<std::string> single_report(const ReportOptions& options) {
+Result<std::string> single_report(const ReportOptions& options, reports::Conclusion& conclusion) {
   const std::string format = report_format(options, "text");
-  std::string page = TRY(html_of(options.failure));
+  std::string page = TRY(html_of(options.failure, conclusion));
   const Result<reports::Summary> summary = reports::summary_in(page);
   if (!summary) return Error(Errc::malformed, options.failure.path + ": " + summary.error().detail);
   if (format == "html") return page;
@@ -69,7 +74,7 @@ Result<std::string> single_report(const ReportOptions& options) {
   return for_ci(format, {test_case_of(*summary)});
 }
 
-Result<std::string> index_report(const ReportOptions& options) {
+Result<std::string> index_report(const ReportOptions& options, reports::Conclusion& conclusion) {
   const std::filesystem::path folder = options.failure.path;
   const std::string format = report_format(options, "html");
   if (format == "svg" || format == "dot" || format == "perfetto" || overrides_run(options.failure))
@@ -81,7 +86,8 @@ Result<std::string> index_report(const ReportOptions& options) {
   if (format == "html") {
     if (!options.out.empty())
       return Error(Errc::invalid_argument, "--out: an index is always written beside its reports");
-    TRY(harness::write_index(folder));
+    TRY(harness::prepare_folder(folder, {"index.html"}));
+    conclusion.record_output("index.html", harness::write_index(folder));
     return (folder / "index.html").string() + "\n";
   }
 
@@ -97,32 +103,56 @@ Result<std::string> index_report(const ReportOptions& options) {
     cases.back().name = path;
   }
 
+  if (entries.empty())
+    cases.push_back({.name = "reports",
+                     .status = reports::TestCase::Status::skipped,
+                     .message = "there are no reports"});
   if (format == "text") return entries.empty() ? std::string("no reports\n") : lines;
   return format == "json" ? fmt::format("[{}]\n", fmt::join(objects, ",")) : for_ci(format, cases);
 }
 
-Result<> write_report(const ReportOptions& options) {
+// Records in `conclusion` each file on the way that cannot be written. Any other error is a mistake
+// in the command or in a file.
+Result<std::string> report_text(const ReportOptions& options, reports::Conclusion& conclusion) {
+  if (!options.out.empty() && !harness::is_stream(options.out)) {
+    const std::filesystem::path out = options.out;
+    TRY(harness::prepare_folder(out.has_parent_path() ? out.parent_path() : ".",
+                                {out.filename().string()}));
+  }
   const std::string& path = options.failure.path;
   const bool many =
       std::filesystem::is_directory(path) && !std::filesystem::exists(failure_file(path));
-  std::string text = TRY(many ? index_report(options) : single_report(options));
+  std::string text =
+      TRY(many ? index_report(options, conclusion) : single_report(options, conclusion));
   // Replace control characters, because a malicious report could use them to hide part of a command
   // in the terminal.
   std::ranges::replace_if(
       text, [](unsigned char letter) { return letter < ' ' && letter != '\n' && letter != '\t'; },
       ' ');
-
-  if (!options.out.empty()) return harness::save_named_output(options.out, text);
-  fmt::print("{}", text);
-  return {};
+  return text;
 }
 
 }  // namespace
 
 ExitCode report(const ReportOptions& options) {
-  const Result<> written = write_report(options);
-  if (!written) std::fprintf(stderr, "%s\n", written.error().detail.c_str());
-  return written ? ExitCode::ok : ExitCode::usage;
+  prepare_conclusion({});
+  reports::Conclusion conclusion(1, "reports");
+  const Result<std::string> text = report_text(options, conclusion);
+  if (!text && conclusion.outcome() != reports::Outcome::error) {
+    fmt::print(stderr, "{}\n", text.error().detail);
+    return ExitCode::usage;
+  }
+
+  // An empty text is a result too, because a valid report has no annotation.
+  if (text) conclusion.add(reports::Part::done(options.failure.path, 1));
+  if (text && !options.out.empty())
+    conclusion.record_output("--out", harness::save_named_output(options.out, *text));
+  return conclude(std::move(conclusion), {}, "report", 0,
+                  [&](const reports::Conclusion& concluded) {
+                    if (concluded.outcome() != reports::Outcome::passed)
+                      return fmt::print(stderr, "{}\n", concluded.reason());
+                    if (options.out.empty()) fmt::print("{}", *text);
+                  });
 }
 
 }  // namespace faultline::cli

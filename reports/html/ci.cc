@@ -40,10 +40,9 @@ std::string case_xml(std::string_view suite, const TestCase& test) {
                      markup(test.message), markup(test.details));
 }
 
-Status status_of_part(const Part& part) {
-  if (part.is_skipped()) return Status::skipped;
-  switch (part.outcome()) {
-    case Outcome::passed: return part.reason.empty() ? Status::passed : Status::affected;
+Status status_in_junit(Outcome outcome, bool warns) {
+  switch (outcome) {
+    case Outcome::passed: return warns ? Status::affected : Status::passed;
     case Outcome::interrupted: return Status::skipped;
     case Outcome::failed:
     case Outcome::liveness_violated:
@@ -63,7 +62,9 @@ std::vector<TestCase> test_cases_of(const Conclusion& conclusion) {
   for (Part& part : conclusion.parts()) {
     cases.push_back({.name = std::move(part.name),
                      .file = std::move(part.file),
-                     .status = status_of_part(part),
+                     .status = part.is_skipped()
+                                   ? Status::skipped
+                                   : status_in_junit(part.outcome(), !part.reason.empty()),
                      .type = part.rule.empty() ? std::string(id_of(part.outcome())) : part.rule,
                      .message = std::move(part.reason),
                      .details = std::move(part.details)});
@@ -72,13 +73,9 @@ std::vector<TestCase> test_cases_of(const Conclusion& conclusion) {
 }
 
 TestCase test_case_of(const Summary& summary) {
-  const bool untrusted = summary.verdict == "crashed" || summary.verdict == "internal error" ||
-                         summary.verdict == "unknown";
-  const Status passes = summary.impact.any() ? Status::affected : Status::passed;
-  const Status fails = untrusted ? Status::error : Status::failure;
   return {
       .name = summary.seed ? fmt::format("{}, seed {}", summary.name, *summary.seed) : summary.name,
-      .status = summary.verdict == "valid" ? passes : fails,
+      .status = status_in_junit(outcome_of_verdict(summary.verdict), summary.impact.any()),
       .type = summary.anomaly,
       .message = summary.headline,
       .details = summary_text(summary)};

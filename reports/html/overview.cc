@@ -57,7 +57,7 @@ std::string outcomes_html(const Overview& overview) {
   std::string rows;
   for (const OutcomeCount& outcome : overview.statistics.outcomes) {
     const bool is_valid = outcome.verdict == "valid";
-    const bool is_affected = outcome.verdict.starts_with("valid");
+    const bool is_affected = outcome_of_verdict(outcome.verdict) == Outcome::passed;
     const char* problem_tone = is_affected ? "affected" : "bad";
     rows += bar_html(outcome.verdict, outcome.runs, overview.statistics.runs(),
                      is_valid ? "good" : problem_tone);

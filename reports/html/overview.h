@@ -27,7 +27,7 @@ struct Overview {
   std::string name{};      // The scenario's name, or "hunt".
   std::string verdict{};   // "valid", "safety violated, as expected"
   std::string headline{};  // "20 of 20 seeds"
-  bool failed = false;
+  bool failed = true;
   /// This is true if the campaign did not fail, but lost records, showed an expected failure, or
   /// was interrupted.
   bool warns = false;

@@ -119,7 +119,7 @@ std::string url_path(std::string_view path) {
 }
 
 std::string_view tone_of(const Summary& summary) {
-  if (summary.verdict != "valid") return "bad";
+  if (outcome_of_verdict(summary.verdict) != Outcome::passed) return "bad";
   return summary.impact.any() ? "affected" : "good";
 }
 

@@ -3,12 +3,33 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
+#include <utility>
 
 #include "checkers/headline.h"
 #include "reports/finding.h"
 
 namespace faultline::reports {
+
+Outcome outcome_of_verdict(std::string_view verdict) {
+  static constexpr auto known = std::to_array<std::pair<std::string_view, Outcome>>({
+      {"valid", Outcome::passed},
+      {"valid, with loss", Outcome::passed},
+      {"tested nothing", Outcome::tested_nothing},
+      {"no verdict", Outcome::no_verdict},
+      {"unknown", Outcome::no_verdict},
+      {"liveness violated", Outcome::liveness_violated},
+      {"bound exceeded", Outcome::liveness_violated},
+      {"not deterministic", Outcome::not_deterministic},
+      {"crashed", Outcome::error},
+      {"internal error", Outcome::error},
+  });
+  for (const auto& [word, outcome] : known) {
+    if (word == verdict) return outcome;
+  }
+  return Outcome::failed;
+}
 
 void set_finding(Summary& summary, const checkers::Finding& finding,
                  const checkers::LogHistory* history) {
@@ -47,9 +68,10 @@ void set_impact(Summary& summary, const checkers::Impact& impact,
   summary.impact = impact;
   summary.impact_as_found = as_found;
   const checkers::Impact& whole = as_found && as_found->any() ? *as_found : impact;
-  if (!whole.any() || (summary.verdict != "valid" && !whole.leads_failure())) return;
+  const bool is_valid = outcome_of_verdict(summary.verdict) == Outcome::passed;
+  if (!whole.any() || (!is_valid && !whole.leads_failure())) return;
 
-  if (summary.sentence.empty() && summary.verdict != "valid") summary.sentence = summary.headline;
+  if (summary.sentence.empty() && !is_valid) summary.sentence = summary.headline;
   summary.headline = impact_text(whole);
   summary.headline.front() = static_cast<char>(std::toupper(summary.headline.front()));
   if (whole != impact) {
@@ -57,8 +79,7 @@ void set_impact(Summary& summary, const checkers::Impact& impact,
         "That is the run as it was found. This report shows a smaller run of the same failure, in "
         "which {}.",
         impact.any() ? impact_text(impact) : "no record is lost yet");
-  } else if (summary.verdict == "valid" && impact.acks_all.lost == 0 &&
-             impact.acks_1.lost + impact.acks_0.lost > 0) {
+  } else if (is_valid && impact.acks_all.lost == 0 && impact.acks_1.lost + impact.acks_0.lost > 0) {
     summary.caveat = "No guarantee of the broker is violated: only acks=all guarantees durability.";
   }
 }

@@ -13,6 +13,7 @@
 #include "base/result.h"
 #include "checkers/history.h"
 #include "checkers/verdict.h"
+#include "reports/conclusion.h"
 #include "reports/explanation.h"
 #include "reports/fault_matrix.h"
 #include "reports/html/assets.h"
@@ -66,6 +67,10 @@ struct Summary {
   Facts covered{};
   FaultMatrix matrix{};  // Of the search that has found the failure.
 };
+
+/// Returns the outcome that a stored verdict stands for, as in Summary and OutcomeCount. These
+/// words are a part of the format of reports. One that this build does not know is a failure.
+Outcome outcome_of_verdict(std::string_view verdict);
 
 /// Makes `finding` the subject of the summary. `history` is as in finding_text().
 void set_finding(Summary& summary, const checkers::Finding& finding,
