@@ -278,8 +278,12 @@ def test_merge_and_convert_drop_no_guarantee_silently(folder):
 def test_a_tolerated_end_without_final_reads_is_not_valid_and_no_failure(folder):
     words = "run", "misdirected-write", "--seed", 7310001, "--history", "h.jsonl"
     assert "the clients were not checked in 1 seed" in faultline(*words).stdout.split("\n")[0]
-    lost = "duplicate unseen lost-write poll-skip int-poll-skip acknowledged-not-durable no-progress"
-    said = faultline(*words, "--set", f"checks.tolerate={json.dumps(lost.split())}", status=6).stdout
+    lost = (
+        "duplicate unseen lost-write poll-skip int-poll-skip acknowledged-not-durable no-progress"
+    )
+    said = faultline(
+        *words, "--set", f"checks.tolerate={json.dumps(lost.split())}", status=6
+    ).stdout
     assert said.startswith("no verdict on the clients: 1 of 1 seed; the final reads did not")
     check(status=6)
 

@@ -1,0 +1,96 @@
+// A user's own system gets a verdict only if its checker has examined something, and has ended.
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <utility>
+
+#include "catch2.h"
+#include "harness/hunt/hunt.h"
+#include "harness/run/linearizable_history.h"
+#include "harness/run/run.h"
+#include "scenarios.h"
+
+namespace faultline::harness {
+namespace {
+
+using QueueHistory = LinearizableHistory<linearizability::Queue>;
+
+// One client uses a correct queue. `unknown` of every 200 operations get no response.
+class OwnQueueDeployment final : public Deployment {
+ public:
+  OwnQueueDeployment(Run& run, int operations, int unknown)
+      : run_(run), history_(run), has_operations_(operations > 0) {
+    run.add_node("server", [](Env&) {});
+    run.add_node("client", [this, operations, unknown](Env&) {
+      if (!std::exchange(has_worked_, true)) work(operations, unknown);
+    });
+  }
+
+  void check() override {
+    if (has_operations_) history_.check();
+    run_.count(linearizable_operations, 0);
+  }
+
+ private:
+  void work(int operations, int unknown) {
+    using Kind = linearizability::QueueInput::Kind;
+    RandomStream random(1);
+    std::deque<linearizability::Value> queue;
+    for (int i = 0; i < operations; ++i) {
+      const bool puts = random.chance({1, 2});
+      linearizability::QueueOutput output;
+      if (puts) queue.push_back(i);
+      if (!puts && !queue.empty()) {
+        output.value = queue.front();
+        queue.pop_front();
+      }
+      const std::size_t operation =
+          history_.invoke(puts ? linearizability::QueueInput{Kind::put, 0, i}
+                               : linearizability::QueueInput{Kind::take});
+      if (i % 200 < 100 || i % 200 >= 100 + unknown) history_.ok(operation, output);
+    }
+  }
+
+  Run& run_;
+  QueueHistory history_;
+  const bool has_operations_;
+  bool has_worked_ = false;
+};
+
+class OwnQueueSystem final : public System {
+ public:
+  OwnQueueSystem(int operations, int unknown) : operations_(operations), unknown_(unknown) {}
+
+  Topology topology(const Scenario&) const override {
+    return {.servers = {"server"}, .clients = {"client"}};
+  }
+  std::unique_ptr<Deployment> deploy(Run& run) const override {
+    return std::make_unique<OwnQueueDeployment>(run, operations_, unknown_);
+  }
+
+ private:
+  const int operations_;
+  const int unknown_;
+};
+
+RunResult::Outcome outcome_of_own_queue(int operations, int unknown) {
+  const OwnQueueSystem system(operations, unknown);
+  return run_scenario(scenario_from("duration = '1s'", system), 1).outcome;
+}
+
+TEST_CASE("own system: a run in which no rule was applied has tested nothing") {
+  CHECK(outcome_of_own_queue(0, 0) == RunResult::Outcome::vacuous);
+  CHECK(outcome_of_own_queue(400, 3) == RunResult::Outcome::valid);
+}
+
+TEST_CASE("own system: a history that is too hard to check leaves a hunt without a verdict") {
+  const OwnQueueSystem system(400, 60);
+  const Tally tally =
+      *hunt({.profiles = {scenario_from("duration = '1s'", system)}, .runs_max = 1, .corpus = ""});
+  CHECK(tally.causes.empty());
+  CHECK(tally.undecided_reason.contains("steps"));
+  CHECK(conclusion_of(tally, "").outcome() == reports::Outcome::no_verdict);
+}
+
+}  // namespace
+}  // namespace faultline::harness
