@@ -1,4 +1,4 @@
-// Conclusion: the one result of a command that judges. The exit status, the headline, the JSON
+// Conclusion: the one result of a command with a verdict. The exit status, the headline, the JSON
 // member "conclusion" and the JUnit cases (reports/html/ci.h) are functions of it, so they agree.
 //
 // Success cannot be stated. A command says how many parts it was asked for, and adds a Part for
@@ -29,7 +29,7 @@ enum class Outcome : std::uint8_t {
   not_deterministic,
   failed,  // A guarantee is broken, an expected finding is missing, or a server has a problem.
   liveness_violated,
-  no_verdict,      // A part could not be judged, or was never done.
+  no_verdict,      // A part could not be checked, or was never done.
   tested_nothing,  // A part was done, but nothing happened in it that could have failed.
   interrupted,
   passed,
@@ -130,7 +130,7 @@ class Conclusion {
   Outcome own_headline_is_for_ = Outcome::error;
 };
 
-/// Returns {"outcome", "exit_code", "headline", "reason"}. Each command that judges prints it as
+/// Returns {"outcome", "exit_code", "headline", "reason"}. Each command with a verdict prints it as
 /// the member "conclusion" of its JSON.
 nlohmann::ordered_json conclusion_json(const Conclusion& conclusion);
 

@@ -1,4 +1,4 @@
-// How every command that judges ends: its reports::Conclusion becomes the JUnit file, the GitHub
+// How every command with a verdict ends: its reports::Conclusion becomes the JUnit file, the GitHub
 // annotations, the output on stdout and the exit status.
 #pragma once
 
