@@ -19,11 +19,11 @@ namespace faultline::reports {
 struct TestCase {
   /// With `error`, there is no trustworthy verdict. With `affected`, the test passes, but `message`
   /// says which records were lost.
-  enum class Status : std::uint8_t { passed, failure, error, affected, skipped };
+  enum class Status : std::uint8_t { error, passed, failure, affected, skipped };
 
   std::string name{};
   std::string file{};  // The file that an annotation points to.
-  Status status = Status::passed;
+  Status status = Status::error;
   std::string type{};     // The violated rule.
   std::string message{};  // A one-line message.
   std::string details{};

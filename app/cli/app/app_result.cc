@@ -428,7 +428,8 @@ reports::TestCase test_case_of(const KindResult& kind, const AppResult& result) 
             fmt::format("the fault was injected in {} of {}", kind.runs,
                         count_text(kind.required, "required run"))};
 
-  reports::TestCase test{.name = kind.name, .message = result_of_kind(kind, result)};
+  reports::TestCase test{
+      .name = kind.name, .status = Status::passed, .message = result_of_kind(kind, result)};
   if (!warnings_of(kind, result).empty()) test.status = Status::affected;
   if (kind.runs == 0 || kind.example || kind.accepted > 0) test.status = Status::skipped;
   return test;

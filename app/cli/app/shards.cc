@@ -42,7 +42,7 @@ ExitCode merge_shards(const AppOptions& options) {
   if (options.json) fmt::print("{}\n", reports::json_text(all->json, 2));
 
   using Status = reports::TestCase::Status;
-  reports::TestCase test{.name = "all shards", .message = all->summary};
+  reports::TestCase test{.name = "all shards", .status = Status::passed, .message = all->summary};
   if (all->code != ExitCode::ok) {
     test.status =
         all->json.value("violated", harness::JsonValue()) == true ? Status::failure : Status::error;

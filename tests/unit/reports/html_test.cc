@@ -149,7 +149,7 @@ TEST_CASE(
 
 TEST_CASE("ci: an annotation is one line, whatever its texts hold") {
   const std::vector<TestCase> cases{
-      {.name = "fine"},
+      {.name = "fine", .status = TestCase::Status::passed},
       {"seed 2", "a,b.toml", TestCase::Status::failure, "", "5% lost", "x\n::stop"}};
   CHECK(github_annotations("a:b", cases) ==
         "::error file=a%2Cb.toml,title=a%3Ab%2C seed 2::5%25 lost%0Ax%0A::stop\n");
