@@ -20,10 +20,13 @@ def main() -> int:
     try:
         if options.write:
             reference.write(ROOT, reference.generate(ROOT, options.program))
-        print(website.build(ROOT, ROOT / "build/site"))
+        index = website.build(ROOT, ROOT / "build/site")
     except StaleError as error:
         print(error, file=sys.stderr)
         return 1
+    print(
+        f"{index}\nIts search needs a server: python3 -m http.server -b 127.0.0.1 -d {index.parent}"
+    )
     return 0
 
 

@@ -34,8 +34,6 @@ nav = {navigation}
 font = false
 features = ["content.code.copy", "navigation.indexes", "navigation.footer", "search.highlight"]
 
-[project.plugins.offline]
-
 [project.markdown_extensions]
 toc.permalink = true
 toc.slugify = {{ object = "pymdownx.slugs.slugify", kwds = {{ case = "lower" }} }}
