@@ -15,7 +15,7 @@ from pathlib import Path
 from .meanings import StaleError
 
 LINK = re.compile(r"(?<!!)\[((?:[^\[\]`]|`[^`]*`)*)\]\(([^):#\s]+)(#[^)\s]*)?\)")
-FENCED = re.compile(r"(^ *```.*?^ *```$)", re.MULTILINE | re.DOTALL)
+FENCED = re.compile(r"(^```.*?^```$)", re.MULTILINE | re.DOTALL)
 COLOUR = re.compile(r"\x1b\[[\d;]*m")
 # These pages of the repository's top folder are part of the site too.
 TOP_PAGES = {name: name.lower() for name in ("CHANGELOG.md", "SECURITY.md", "CONTRIBUTING.md")}
@@ -28,6 +28,7 @@ site_name = "Faultline"
 docs_dir = "pages"
 site_dir = "html"
 use_directory_urls = false
+extra_css = ["tables.css"]
 nav = {navigation}
 
 [project.theme]
@@ -40,6 +41,10 @@ toc.slugify = {{ object = "pymdownx.slugs.slugify", kwds = {{ case = "lower" }} 
 pymdownx.highlight = {{}}
 pymdownx.superfences = {{}}
 """
+
+
+# A key in a narrow column stays on one line.
+TABLE_STYLE = ".md-typeset td:first-child code { white-space: nowrap; }\n"
 
 
 def place_in_site(root: Path, path: Path) -> Path | None:
@@ -60,7 +65,8 @@ def page_for_site(root: Path, file: Path, place: Path) -> str:
         return shown if text.startswith("`") and text.strip("`/") in shown else f"{text} ({shown})"
 
     parts = FENCED.split(file.read_text())
-    parts[::2] = [LINK.sub(relink, part) for part in parts[::2]]
+    # GitHub continues a numbered item at three spaces, and Python's Markdown at four.
+    parts[::2] = [LINK.sub(relink, part).replace("\n   ", "\n    ") for part in parts[::2]]
     return "".join(parts)
 
 
@@ -102,6 +108,7 @@ def build(root: Path, folder: Path) -> Path:
         assert place is not None
         (pages / place).write_text(page_for_site(root, file, place))
 
+    (pages / "tables.css").write_text(TABLE_STYLE)
     settings = folder / "zensical.toml"
     settings.write_text(SETTINGS.format(navigation=as_toml(navigation_of(pages, pages))))
     command = [
