@@ -76,6 +76,8 @@ class Coordinator {
     cluster_.observe(observed);
     ClientResult<ResponseTo<Request>> response = cluster_.call(broker, request, options, lane);
     if (!response) {
+      observed.is_withdrawn = response.error().definite;
+      if (observed.is_withdrawn) cluster_.observe(observed);
       broker_.reset();
       return response;
     }

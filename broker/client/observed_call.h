@@ -16,6 +16,7 @@ namespace faultline::client {
 struct ObservedCall {
   protocol::ApiKey api{};
   std::optional<protocol::ErrorCode> code{};  // It is unset while the request is being sent.
+  bool is_withdrawn = false;  // The request has failed before any byte of it was written.
 
   bool joins = false;   // The client asks for a new membership of a group.
   bool leaves = false;  // A heartbeat ends the membership.

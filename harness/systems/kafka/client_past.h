@@ -22,6 +22,8 @@ class ClientPast {
 
   /// Returns how many memberships of a group the node may have been given, or is asking for.
   std::int64_t memberships() const { return memberships_; }
+  /// Returns whether the coordinator may know another member id of the node than the one in `call`.
+  bool may_be_replaced(const client::ObservedCall& call) const;
   /// Returns whether the member has left, or may have missed one of these two timeouts.
   bool may_be_expelled(Time now, Duration session, Duration rebalance) const;
   bool has_committed_offsets() const { return has_committed_offsets_; }
@@ -30,7 +32,9 @@ class ClientPast {
   Time without_transaction_at() const { return without_transaction_at_; }
   /// Returns whether the coordinator has confirmed a partition or a group of this transaction.
   bool has_added() const { return has_added_; }
-  bool has_late_init() const { return has_late_init_; }
+  bool has_late_init() const { return late_inits_ > 0; }
+  /// Notes that only a late InitProducerId explains a fencing. It explains none in a later epoch.
+  void blame_late_init() { is_late_init_blamed_ = true; }
   /// Returns whether the EndTxn of an earlier transaction in the epoch of `call` was given up.
   bool has_late_end(const client::ObservedCall& call) const {
     return late_ends_.contains(epoch_of(call));
@@ -41,6 +45,7 @@ class ClientPast {
   struct InFlight {
     Time sent;
     Epoch epoch;
+    bool joins = false;
   };
 
   static Epoch epoch_of(const client::ObservedCall& call) {
@@ -51,14 +56,17 @@ class ClientPast {
 
   std::map<protocol::ApiKey, InFlight> in_flight_;
   std::int64_t memberships_ = 0;
+  bool has_late_join_ = false;
   Time joined_at_{};
+  Time admitted_at_ = no_deadline;  // When the last membership got its first assignment.
   Time renewed_at_{};  // When the last request was sent that has renewed the member's session.
   bool has_left_ = false;
   bool has_committed_offsets_ = false;
 
   Time without_transaction_at_{};
   bool has_added_ = false;
-  bool has_late_init_ = false;
+  std::int64_t late_inits_ = 0;
+  bool is_late_init_blamed_ = false;
   std::set<Epoch> given_up_ends_;  // Those of the present transaction.
   std::set<Epoch> late_ends_;      // Those of earlier ones.
 };

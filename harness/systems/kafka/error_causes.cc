@@ -1,6 +1,7 @@
 #include "harness/systems/kafka/error_causes.h"
 
 #include <algorithm>
+#include <array>
 #include <string_view>
 #include <vector>
 
@@ -40,7 +41,7 @@ class ErrorEvidence {
     using enum ErrorCause;
     switch (cause) {
       case leaving: return call_.leaves;
-      case second_membership: return group_ && group_->is_static && past_.memberships() > 1;
+      case second_membership: return group_ && group_->is_static && past_.may_be_replaced(call_);
       // As in Kafka, a group's record names only one assignor. A coordinator that has loaded
       // "range" refuses a cooperative member until the other members have rejoined.
       case mixed_assignors: return uses(GroupProtocol::classic) && uses(GroupProtocol::cooperative);
@@ -64,7 +65,7 @@ class ErrorEvidence {
       case transaction_version_1: return call_.transaction_version == 1;
       case record_limited: return limits_records();
       case coordinator_lost_state: return may_have_lost_state();
-      case damaged_log: return has_faults() && !state_.disks_keep_written;
+      case damaged_log: return has_fault_hit_disk();
     }
     return false;
   }
@@ -80,6 +81,19 @@ class ErrorEvidence {
   }
 
   bool has_faults() const { return state_.run.has_begun() && state_.run.faults_begun() > 0; }
+  // The world does not record what an operator's fault does to the files.
+  bool has_fault_hit_disk() const {
+    using enum sim::FaultKind;
+    const auto has_happened = [this](sim::FaultKind kind) {
+      return state_.world.faults().count_of(kind) > 0;
+    };
+    const auto destroys = [](const FaultSpec& fault) { return destroys_data(fault.kind); };
+    return std::ranges::any_of(std::array{crash, wipe, read_error, write_error, sync_error,
+                                          metadata_error, no_space, lying_sync, lost_write,
+                                          misdirected_write, latent_error, bit_rot},
+                               has_happened) ||
+           (has_faults() && std::ranges::any_of(scenario_.faults, destroys));
+  }
   bool have_clocks_failed() const { return has_faults() && has_wrong_clocks(scenario_); }
   bool is_stated(std::string_view key, std::string_view broker_key,
                  std::string_view topic = {}) const {
@@ -188,7 +202,7 @@ class ErrorEvidence {
     if (state_.has_lost_cluster()) return true;
     if (!has_faults()) return false;
     const bool is_unsynced = is_like_kafka(scenario_) || !syncs(scenario_, metadata::offsets_topic);
-    return (is_unsynced && !state_.disks_keep_written) || !disks_keep_promises(scenario_) ||
+    return (is_unsynced && has_fault_hit_disk()) || !disks_keep_promises(scenario_) ||
            may_elect_uncleanly(scenario_, metadata::offsets_topic);
   }
 

@@ -67,7 +67,7 @@ class ErrorTable {
   }
 
   static Causes causes_of_fencing() {
-    return {shared_transactional_id, transaction_timed_out, late_init, coordinator_lost_state};
+    return {shared_transactional_id, transaction_timed_out, coordinator_lost_state, late_init};
   }
 
   // A batch that is refused for good costs a plain producer only its records. In a transaction it
@@ -146,7 +146,7 @@ class ErrorTable {
            {}, refused());
     }
     retries(ApiKey::offset_commit, {rebalance_in_progress}, refused());
-    ends(ApiKey::offset_commit, {fenced_instance_id}, {second_membership});
+    ends(ApiKey::offset_commit, {fenced_instance_id}, {second_membership, coordinator_lost_state});
     ends(ApiKey::offset_commit, {group_id_not_found}, {group_gone, coordinator_lost_state});
 
     constexpr ApiKey in_transaction = ApiKey::txn_offset_commit;
@@ -162,7 +162,7 @@ class ErrorTable {
       retries(api, {coordinator_not_available, not_coordinator, rebalance_in_progress}, refused());
       recovers(api, {unknown_member_id}, refused());
       ends(api, {group_authorization_failed}, {}, refused());
-      ends(api, {fenced_instance_id}, {second_membership});
+      ends(api, {fenced_instance_id}, {second_membership, coordinator_lost_state});
       if (api == ApiKey::join_group) continue;
       recovers(api, {illegal_generation}, refused());
       ends(api, {group_max_size_reached}, {group_bytes_limited});
@@ -190,7 +190,8 @@ class ErrorTable {
     ends(api, {group_id_not_found},
          {group_gone, leaving, migration_limited, coordinator_lost_state});
     if (api == ApiKey::consumer_group_heartbeat)
-      ends(api, {unreleased_instance_id, fenced_instance_id}, {second_membership, leaving});
+      ends(api, {unreleased_instance_id, fenced_instance_id},
+           {second_membership, leaving, coordinator_lost_state});
   }
 
   // A broker counts each request of a session, so only an error that ends the session can refuse
@@ -283,7 +284,7 @@ UnlistedCodes unlisted_codes_of(const client::ObservedCall& call) {
 std::string_view absence_of(ErrorCause cause) {
   using enum ErrorCause;
   switch (cause) {
-    case second_membership: return "no earlier member had its instance id";
+    case second_membership: return "no other member can have its instance id";
     case mixed_assignors: return "all members have a common assignor";
     case group_full: return "the group is not full";
     case group_bytes_limited: return "the scenario does not limit the bytes of a group";

@@ -31,7 +31,7 @@ enum class ClientReaction : std::uint8_t {
 /// A state of a client or of its cluster that entitles a broker to return a fatal code.
 enum class ErrorCause : std::uint8_t {
   leaving,
-  second_membership,  // A static member has asked to join before.
+  second_membership,  // The coordinator may know a static member by another member id.
   mixed_assignors,
   migration_limited,
   group_full,

@@ -135,7 +135,12 @@ void RunState::observe(const std::string& node, const client::ObservedCall& call
   ClientPast& past = client_pasts[node];
   // check_error() reports UNKNOWN_SERVER_ERROR, for any client.
   if (call.code && call.code != ErrorCode::none && call.code != ErrorCode::unknown_server_error) {
-    const auto holds = [&](ErrorCause cause) { return cause_holds(cause, *this, node, call); };
+    const auto holds = [&](ErrorCause cause) {
+      const bool is_so = cause_holds(cause, *this, node, call);
+      // The table names this cause last, so no other one holds.
+      if (is_so && cause == ErrorCause::late_init) past.blame_late_init();
+      return is_so;
+    };
     if (std::optional<std::string> mistake = mistake_in_response(call, holds)) {
       std::string variant =
           fmt::format("fatal-error/{}/{}", protocol::to_string(call.api), to_string(*call.code));

@@ -123,6 +123,9 @@ TEST_CASE("errors: only a static member that has joined before can be fenced") {
   CHECK_FALSE(member.gets({.api = first_beat.api, .leaves = true}, ErrorCode::fenced_instance_id));
   member.succeeds(first_join);
   CHECK(member.gets({ApiKey::heartbeat}, ErrorCode::fenced_instance_id) == !is_static);
+  member.succeeds({ApiKey::sync_group});
+  member.waits(1ms);
+  CHECK(member.gets({ApiKey::heartbeat}, ErrorCode::fenced_instance_id));
 }
 
 TEST_CASE("errors: a group is full only after as many members as its limit") {
@@ -147,15 +150,19 @@ TEST_CASE("errors: a group can be gone only without its member and its offsets")
 }
 
 TEST_CASE("errors: a producer is fenced only by a timeout, a late request or another producer") {
-  const std::string cause = GENERATE("none", "timeout", "late", "shared");
+  const std::string cause = GENERATE("none", "timeout", "late", "unsent", "shared");
   ObservedMember member({cause == "shared" ? "pipeline[0].transactional_ids=1" : "duration='3s'"});
   member.waits(1min);
-  if (cause == "late") member.sends({ApiKey::init_producer_id});
+  if (cause == "late" || cause == "unsent") member.sends({ApiKey::init_producer_id});
+  if (cause == "unsent") member.sends({.api = ApiKey::init_producer_id, .is_withdrawn = true});
   member.succeeds({ApiKey::init_producer_id});
   member.waits(cause == "timeout" ? 2s : 1s);
-  CHECK(member.gets(ending(2, false), ErrorCode::producer_fenced) == (cause == "none"));
+  CHECK(member.gets(ending(2, false), ErrorCode::producer_fenced) ==
+        (cause == "none" || cause == "unsent"));
   CHECK(member.gets(ending(2, false), ErrorCode::invalid_txn_state));
   CHECK(member.gets(ending(2, false), ErrorCode::invalid_producer_id_mapping));
+  member.succeeds({ApiKey::init_producer_id});
+  CHECK(member.gets(ending(2, false), ErrorCode::producer_fenced) == (cause != "shared"));
 }
 
 TEST_CASE("errors: INVALID_TXN_STATE needs a late EndTxn of its epoch, or nothing to abort") {
