@@ -10,22 +10,31 @@ namespace {
 using sim::process::MetDiskFault;
 
 bool names_disk_error(std::string_view words) {
-  static const RE2 error(R"((?i)no space|disk (is )?full|input/output|\bi/?o ?(error|exception))"
-                         R"(|read-only|\b(enospc|eio|erofs)\b|storage ?(error|exception))",
+  static const RE2 error(R"((?i)no space|disk (is )?full|input/output|\bi/o error|read-only file)"
+                         R"(|\b(enospc|eio|erofs)\b|storage ?(error|exception))",
                          RE2::Latin1);
   return RE2::PartialMatch(re2::StringPiece(words.data(), words.size()), error);
 }
 
+// Nothing shows when a process touches a mapping, so its failure has to point there.
+bool points_to_mapping(const MetDiskFault& fault, const ProcessFailure& failure) {
+  static const RE2 page(R"((?i)\bpages?\b)", RE2::Latin1);
+  const re2::StringPiece words(failure.words.data(), failure.words.size());
+  return failure.is_signal || RE2::PartialMatch(words, page) ||
+         failure.words.contains("/" + fault.path);
+}
+
 bool disk_fault_explains(const MetDiskFault& fault, const ProcessFailure& failure) {
-  const bool is_reaction = fault.is_mapped || failure.at - fault.last <= reaction_time;
+  const bool is_reaction = failure.at - fault.last <= reaction_time;
   switch (fault.kind) {
     // A start may take its time to clean up. But an error is reported, and leaves no bad data in
     // memory.
     case MetDiskFault::Kind::error:
       return is_reaction || names_disk_error(failure.words) ||
-             (!failure.was_ready && !failure.is_mistake);
+             (!failure.was_ready && !failure.is_mistake && !failure.is_signal);
     case MetDiskFault::Kind::damage:
-      return is_reaction || !failure.was_ready || names_damage(failure.words);
+      return is_reaction || !failure.was_ready || names_damage(failure.words) ||
+             (fault.is_mapped && points_to_mapping(fault, failure));
     // Nothing shows when a process looks for a file.
     case MetDiskFault::Kind::missing: return !failure.was_ready || names_damage(failure.words);
   }
@@ -40,6 +49,12 @@ bool names_damage(std::string_view words) {
                           RE2::Latin1);
   return RE2::PartialMatch(re2::StringPiece(words.data(), words.size()), damage) ||
          names_disk_error(words);
+}
+
+bool announces_exit(std::string_view words) {
+  static const RE2 ending(R"((?i)\b(fatal|panic|shut(ting)? ?down|exiting|halting|terminating)\b)",
+                          RE2::Latin1);
+  return RE2::PartialMatch(re2::StringPiece(words.data(), words.size()), ending);
 }
 
 const MetDiskFault* explaining_fault(std::span<const MetDiskFault> met,

@@ -20,12 +20,16 @@ inline constexpr Duration reaction_time = 500ms;
 struct ProcessFailure {
   Time at{};                 // On the node's monotonic clock.
   bool was_ready = false;    // Whether this start had become ready.
-  bool is_mistake = false;   // It is a programming error or a signal, and no orderly exit.
+  bool is_mistake = false;   // It is a programming error, and no orderly exit.
   std::string_view words{};  // What the process has said about it.
+  bool is_signal = false;
 };
 
 /// Returns whether the words speak of damaged files, or of an error of the disk.
 bool names_damage(std::string_view words);
+
+/// Returns whether the words say that the process is about to end.
+bool announces_exit(std::string_view words);
 
 /// Returns the fault among `met` that explains the failure, or nullptr.
 const sim::process::MetDiskFault* explaining_fault(std::span<const sim::process::MetDiskFault> met,

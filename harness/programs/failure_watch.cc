@@ -6,16 +6,43 @@
 #include <utility>
 
 #include "harness/programs/disk_excuse.h"
+#include "harness/programs/service_manager.h"
 
 namespace faultline::harness {
 
-void FailureWatch::begin_start() {
+void FailureWatch::begin_start(bool has_last_worked) {
   end_report();
   last_mistake_.reset();
+  complaint_.reset();
+  announcement_.reset();
   ++start_;
+
+  const std::uint64_t damages = damages_();
+  if (std::exchange(damages_at_start_, damages) != damages) return survived_paths_.clear();
+  if (!has_last_worked || damages == 0) return;
+  for (const sim::process::MetDiskFault& fault : met_faults_()) {
+    if (fault.kind != sim::process::MetDiskFault::Kind::error) survived_paths_.insert(fault.path);
+  }
+}
+
+FailureWatch::MetFaults FailureWatch::without_survived(MetFaults met,
+                                                       std::string_view words) const {
+  if (survived_paths_.empty() || damages_() != damages_at_start_ || names_damage(words)) return met;
+  std::erase_if(met, [this](const sim::process::MetDiskFault& fault) {
+    return fault.kind != sim::process::MetDiskFault::Kind::error &&
+           survived_paths_.contains(fault.path);
+  });
+  return met;
+}
+
+void FailureWatch::note_announcement(std::string_view line, Time at) {
+  if (names_damage(line)) complaint_.emplace(line, at);
+  if (complaint_ && at - complaint_->second <= reaction_time && announces_exit(line))
+    announcement_ = complaint_;
 }
 
 void FailureWatch::take_line(std::string_view line, const Moment& moment) {
+  note_announcement(line, moment.at);
   const std::uint64_t earlier_reports = reader_.reports();
   std::vector<LoggedMistake> mistakes = reader_.take(line);
   // The excuse of a mistake is what the process had met when it began the report.
@@ -42,7 +69,8 @@ void FailureWatch::take_mistake(LoggedMistake mistake, Sighted sighted) {
 
   const ProcessFailure failure{sighted.moment.at, sighted.moment.was_ready, /*is_mistake=*/true,
                                sighted.mistake.context};
-  if (run_.skips(explaining_fault(sighted.met, failure) != nullptr,
+  const MetFaults met = without_survived(sighted.met, failure.words);
+  if (run_.skips(explaining_fault(met, failure) != nullptr,
                  "exceptions in a server's log that a fault of its disk explains"))
     return;
   const bool is_provoked = std::ranges::any_of(run_.provoked_mistakes, [&](const auto& span) {
@@ -67,9 +95,12 @@ bool FailureWatch::excuses_exit(const sim::process::Exit& exit, const Moment& mo
     });
   }
 
-  const MetFaults met = met_faults_();
-  const sim::process::MetDiskFault* const fault = explaining_fault(
-      met, {moment.at, moment.was_ready, is_of_mistake || exit.signal != 0, words});
+  // An orderly shutdown prints many lines after its reason.
+  if (announcement_ && moment.at - announcement_->second <= grace_period)
+    words += "\n" + announcement_->first;
+  const MetFaults met = without_survived(met_faults_(), words);
+  const sim::process::MetDiskFault* const fault =
+      explaining_fault(met, {moment.at, moment.was_ready, is_of_mistake, words, exit.signal != 0});
   if (fault != nullptr && fault->kind == sim::process::MetDiskFault::Kind::error) {
     show_excused_exit("an error of its disk");
     return true;

@@ -5,8 +5,10 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "harness/programs/logged_mistakes.h"
@@ -26,11 +28,17 @@ class FailureWatch {
     bool is_stopping = false;  // It has received SIGTERM.
   };
 
-  /// `met_faults` returns what the running or the last process has met.
-  FailureWatch(Run& run, std::string node, std::function<MetFaults()> met_faults)
-      : run_(run), node_(std::move(node)), met_faults_(std::move(met_faults)) {}
+  /// `met_faults` returns what the running or the last process has met. `damages` counts the faults
+  /// that have damaged the node's files.
+  FailureWatch(Run& run, std::string node, std::function<MetFaults()> met_faults,
+               std::function<std::uint64_t()> damages)
+      : run_(run),
+        node_(std::move(node)),
+        met_faults_(std::move(met_faults)),
+        damages_(std::move(damages)) {}
 
-  void begin_start();
+  /// `has_last_worked` says that the last start became ready, and had no excused exit.
+  void begin_start(bool has_last_worked);
   void take_line(std::string_view line, const Moment& moment);
   /// Checks an exit of the process by itself, and returns whether it is excused. `words` are its
   /// last ones. A mistake that has ended the process is part of the exit, and no finding besides.
@@ -47,6 +55,9 @@ class FailureWatch {
     LoggedMistake mistake{};
   };
 
+  /// Leaves out the damage with which an earlier start has worked, unless `words` name damage.
+  MetFaults without_survived(MetFaults met, std::string_view words) const;
+  void note_announcement(std::string_view line, Time at);
   void end_report();
   void take_mistake(LoggedMistake mistake, Sighted sighted);
   void show_excused_exit(std::string_view cause);
@@ -54,6 +65,7 @@ class FailureWatch {
   Run& run_;
   const std::string node_;
   const std::function<MetFaults()> met_faults_;
+  const std::function<std::uint64_t()> damages_;
 
   std::uint64_t start_ = 0;
   MistakeReader reader_;
@@ -63,6 +75,14 @@ class FailureWatch {
   /// The constant words of an exit for damage, and the start that it has ended.
   std::string words_of_damage_;
   std::uint64_t start_of_damage_ = 0;
+
+  std::set<std::string> survived_paths_;  // New damage makes them void.
+  std::uint64_t damages_at_start_ = 0;
+
+  /// The last line of this start that has named a fault of the disk, and when it was printed.
+  std::optional<std::pair<std::string, Time>> complaint_;
+  /// A complaint for which the process has said that it would end.
+  std::optional<std::pair<std::string, Time>> announcement_;
 };
 
 }  // namespace faultline::harness

@@ -167,6 +167,8 @@ void ProgramNode::keep_running(Env& env) {
 
 Result<sim::process::Exit> ProgramNode::run_once(Env& env) {
   const bool is_first = start_count_++ == 0;
+  const bool was_excused = start_ == failed_start_ && is_last_exit_excused_;
+  if (is_server_) watch_.begin_start(!is_first && start_ == ready_start_ && !was_excused);
   if (!hooks_.subjects.empty()) {
     run_.events.add("program.started", is_first ? "started" : "was restarted", hooks_.subjects,
                     is_first ? Weight::detail : Weight::notable);
@@ -175,7 +177,6 @@ Result<sim::process::Exit> ProgramNode::run_once(Env& env) {
                 .emplace_back(ProgramStart{name_, run_.world.now()});
   state_ = State::starting;
   fatal_line_.clear();
-  watch_.begin_start();
 
   // A kill may also end this fiber by unwinding it.
   struct EndOfStart {
@@ -325,9 +326,15 @@ std::string ProgramNode::named_cause() const {
                                                           : fatal_line_ + ": " + *exception;
 }
 
-bool ProgramNode::is_damaged() const {
-  return is_damaged_ || has_had_fault(run_.world, id_, Time{}, damages_files);
+std::uint64_t ProgramNode::damages() const {
+  const auto simulated =
+      std::ranges::count_if(run_.world.faults().events(), [this](const sim::FaultEvent& fault) {
+        return fault.node == id_ && damages_files(fault.kind);
+      });
+  return marked_damages_ + static_cast<std::uint64_t>(simulated);
 }
+
+bool ProgramNode::is_damaged() const { return damages() > 0; }
 
 bool ProgramNode::is_down_for_damage() const {
   if (is_ready() || !is_damaged()) return false;

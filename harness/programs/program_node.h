@@ -99,7 +99,7 @@ class ProgramNode {
   /// Returns whether the running process may have seen damage, or an error of its disk.
   bool has_met_disk_fault() const;
   /// Notes a change of the files that the simulated disk does not know as a fault.
-  void mark_damaged() { is_damaged_ = true; }
+  void mark_damaged() { ++marked_damages_; }
   bool has_script_waiting() const { return !scripts_.empty(); }
 
   /// Returns the reason why the program cannot be run or simulated at all. Such a program is not
@@ -137,6 +137,7 @@ class ProgramNode {
 
   void make_machine();
   bool has_refused_root() const;
+  std::uint64_t damages() const;
   void keep_running(Env& env);
   Result<sim::process::Exit> run_once(Env& env);
   Result<sim::process::Exit> run_process(Env& env);
@@ -168,7 +169,8 @@ class ProgramNode {
   std::uint64_t start_count_ = 0;
   std::uint64_t failures_ = 0;
   ProgramLog log_;
-  FailureWatch watch_{run_, name_, [this] { return notes().met_disk_faults; }};
+  FailureWatch watch_{run_, name_, [this] { return notes().met_disk_faults; },
+                      [this] { return damages(); }};
   std::set<std::string> usual_warnings_;  // The constant words of those before the first fault.
   std::string kind_of_crash_;
   std::string last_end_;    // For example "exited with status 1".
@@ -177,7 +179,7 @@ class ProgramNode {
   RestartPlan restart_after_stop_;
   const ProgramStart* ready_start_ = nullptr;  // The last start that became ready.
   bool is_last_exit_excused_ = false;
-  bool is_damaged_ = false;
+  std::uint64_t marked_damages_ = 0;
   bool awaits_line_ = false;
   bool has_reported_exit_ = false;
   bool is_last_start_ = false;

@@ -53,6 +53,24 @@ def test_an_error_of_the_disk_excuses_no_exit_after_the_server_has_gone_on(pause
     run(status, server(f"{ONCE}{FILLS}; sleep {pause}; {FAILS}"), client(), faults=[FULL])
 
 
+@pytest.mark.parametrize("then, status", [("shutting down", VALID), ("retrying", LIVENESS)])
+def test_an_error_of_the_disk_excuses_a_slow_exit_that_was_announced(then, status):
+    slow = f"echo No space left on device, {then}; sleep 1; seq 5"
+    run(status, server(f"{ONCE}{FILLS}; {slow}; {FAILS}"), client(), faults=[FULL])
+
+
+@pytest.mark.parametrize("words, status", [("a bad checksum", VALID), ("a bug", LIVENESS)])
+def test_damage_with_which_a_start_has_worked_excuses_only_an_exit_that_names_it(words, status):
+    script = f"""{ONCE}[ -e log ] || {{ echo intact > log; sync; {IDLE}; }}
+    cat log; [ -e /tmp/worked ] && {{ echo FATAL {words}; {FAILS}; }}
+    : > /tmp/worked; {IDLE}"""
+    faults = [
+        'at = "100ms", kind = "truncate", node = "store-0", count = 3, restart_after = "100ms"',
+        'at = "1500ms", kind = "kill", node = "store-0", restart_after = "100ms"',
+    ]
+    run(status, server(script), client(), faults=faults)
+
+
 def test_an_error_of_the_disk_excuses_no_later_start():
     second = f"[ -e log ] && {{ echo FATAL already a leader; {FAILS}; }}\n"
     text = run(LIVENESS, server(f"{ONCE}{second}{FILLS}; exit 1"), client(), faults=[FULL])
@@ -62,7 +80,7 @@ def test_an_error_of_the_disk_excuses_no_later_start():
 @pytest.mark.parametrize("words, status", [("the log is truncated", VALID), ("a bug", LIVENESS)])
 def test_a_start_that_has_removed_the_damage_excuses_only_the_same_exit(words, status):
     script = f"""{ONCE}[ -e old ] && {{ echo FATAL {words}; {FAILS}; }}
-    [ -e log ] && {{ cat log; mv log old; echo FATAL the log is truncated; exit 1; }}
+    [ -e log ] && {{ cat log > old; rm log; echo FATAL the log is truncated; exit 1; }}
     echo intact > log; sync; {IDLE}"""
     fault = 'at = "100ms", kind = "truncate", node = "store-0", count = 3, restart_after = "100ms"'
     run(status, server(script), client(), faults=[fault])

@@ -23,6 +23,7 @@ TEST_CASE("disk excuse: a process that has gone on working is excused only if it
   CHECK(is_explained_by(kind, {Time(10s + 1ms), true, true, "AssertionError"}));
   CHECK_FALSE(is_explained_by(kind, {Time(12s), true, true, "AssertionError"}));
   CHECK_FALSE(is_explained_by(kind, {Time(12s), true, false, "FATAL two leaders"}));
+  CHECK_FALSE(is_explained_by(kind, {Time(12s), true, true, "IOException: Connection reset"}));
   CHECK(is_explained_by(kind, {Time(12s), true, false, "FATAL Input/output error"}));
   CHECK(is_explained_by(kind, {Time(12s), true, false, "bad CRC"}) == (kind == MetKind::damage));
 }
@@ -34,7 +35,12 @@ TEST_CASE("disk excuse: a start may fail for damage in any way, but not for an e
 }
 
 TEST_CASE("disk excuse: mapped damage can be met at any time, and a missing file at the start") {
-  CHECK(is_explained_by(MetKind::damage, {Time(99s), true, true, "panic"}, /*is_mapped=*/true));
+  const auto is_of_mapping = [](const ProcessFailure& failure) {
+    return is_explained_by(MetKind::damage, failure, /*is_mapped=*/true);
+  };
+  CHECK(is_of_mapping({Time(99s), true, true, "panic: page 5 already freed"}));
+  CHECK(is_of_mapping({Time(99s), true, false, "", /*is_signal=*/true}));
+  CHECK_FALSE(is_of_mapping({Time(99s), true, true, "AssertionError: a bug"}));
   CHECK(is_explained_by(MetKind::missing, {Time(12s), false, false, ""}));
   CHECK_FALSE(is_explained_by(MetKind::missing, {Time(10s), true, false, ""}));
 }
