@@ -512,7 +512,7 @@ constexpr std::array built_in_rules{
          "docs/testing/servers.md"},
     Rule{anomaly::server_exception, liveness, "harness",
          "a server logs no panic, no dead thread, and no exception of a programming error",
-         "docs/testing/servers.md"},
+         "docs/guides/testing/servers.md"},
     Rule{anomaly::server_error, liveness, "harness",
          "a broker gives a client only responses that it can read, and errors that it can handle",
          "Kafka protocol guide, Error Codes"},
