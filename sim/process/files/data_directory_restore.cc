@@ -113,7 +113,7 @@ bool DataDirectory::restore_link(const std::string& path, std::uint64_t id,
   if (std::filesystem::equivalent(first->second, name, ignored)) return true;
   ::unlink(name.c_str());
   std::filesystem::create_hard_link(first->second, name, ignored);
-  if (!explains_path(container_.unfinished_change, path))
+  if (!exists && !explains_path(container_.unfinished_change, path))
     container_.notes.damage.push_back(path + " was there again");
   return true;
 }
