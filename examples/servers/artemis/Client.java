@@ -17,7 +17,8 @@ final class Client {
   private Client() {}
 
   private static void tell(String type, String operation, String value) {
-    IO.println("{\"type\": \"%s\", \"f\": \"%s\", \"value\": %s}".formatted(type, operation, value));
+    IO.println(
+        "{\"type\": \"%s\", \"f\": \"%s\", \"value\": %s}".formatted(type, operation, value));
   }
 
   private static void add(ClientSession session) throws ActiveMQException, InterruptedException {
