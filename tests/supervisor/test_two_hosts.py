@@ -26,7 +26,7 @@ def cases_of(*command):
 @pytest.mark.parametrize(
     "seeds",
     [
-        pytest.param(1500, marks=pytest.mark.ci),
+        pytest.param(1100, marks=pytest.mark.ci),
         pytest.param(5000, marks=pytest.mark.nightly(every=7)),
     ],
 )

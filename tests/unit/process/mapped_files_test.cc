@@ -123,7 +123,7 @@ TEST_CASE("damage: a running process sees bit rot in each way of reading, and ha
 import ctypes, mmap
 file, other = (os.open(name, os.O_CREAT | os.O_RDWR) for name in "ab")
 out, into = os.pipe()
-os.write(file, b"sound")
+os.pwrite(file, b"sound", 0)
 os.fsync(file)
 time.sleep(12)
 seen = )" + read + "\nprint(len(seen), seen == b\"sound\")",
