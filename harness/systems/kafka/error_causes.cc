@@ -27,6 +27,7 @@ class ErrorEvidence {
       if (producer.name != name) continue;
       times_ = times_of(scenario_, producer);
       transactional_id_ = node;
+      producer_ = &producer;
     }
     for (const Pipeline& pipeline : state.spec.pipelines) {
       if (pipeline.name == name)
@@ -183,6 +184,16 @@ class ErrorEvidence {
 
   // --- logs ---
 
+  // A range of value_bytes may reach above the default limit.
+  bool has_oversized_values() const {
+    constexpr std::int64_t batch_overhead_max = 256;
+    return producer_ != nullptr && std::ranges::any_of(state_.spec.topics, [&](const Topic& topic) {
+             return writes_to(*producer_, topic.name) &&
+                    producer_->value_bytes.high + batch_overhead_max >
+                        message_limit(scenario_, topic.name);
+           });
+  }
+
   bool limits_records() const {
     const auto limits = [this](std::string_view key, std::string_view broker_key) {
       return std::ranges::any_of(state_.spec.topics, [&](const Topic& topic) {
@@ -190,7 +201,8 @@ class ErrorEvidence {
       });
     };
     using enum protocol::ErrorCode;
-    if (call_.code == message_too_large) return limits("max.message.bytes", "message.max.bytes");
+    if (call_.code == message_too_large)
+      return limits("max.message.bytes", "message.max.bytes") || has_oversized_values();
     if (call_.code == record_list_too_large) return limits("segment.bytes", "log.segment.bytes");
     return limits_future_timestamps(scenario_) ||
            limits("message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms") ||
@@ -210,6 +222,7 @@ class ErrorEvidence {
   const Scenario& scenario_;
   const client::ObservedCall& call_;
   const ClientPast& past_;
+  const Producer* producer_ = nullptr;
   const Members* group_ = nullptr;
   ClientTimes times_{};
   std::string transactional_id_;
