@@ -14,11 +14,12 @@ import os
 import pathlib
 import random
 import shlex
+import shutil
 import subprocess
 import sys
 import tempfile
 import tomllib
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent))
@@ -92,7 +93,7 @@ def class_of(run, status, output):
     if status == 2:
         return "refused", ""
     try:
-        (seed,) = json.loads(output)["seeds"]
+        (seed,) = json.loads(output)["scenarios"][0]["seeds"]
     except ValueError:
         return "WRONG", f"status {status} without a result"
     if "crash" in seed:
@@ -111,8 +112,10 @@ def class_of(run, status, output):
 
 def result_of(program, run):
     """Returns what class_of() does, and the processor seconds of the run."""
-    command = [*LIMITS, *run.command(program), "--jobs=1", "--no-shrink", "--json"]
-    with tempfile.TemporaryFile() as output:
+    # The run of a folder explains no failure and no loss, which would take ten times as long.
+    with tempfile.TemporaryDirectory() as folder, tempfile.TemporaryFile() as output:
+        shutil.copy(run.file, folder)
+        command = [*LIMITS, *replace(run, file=folder).command(program), "--jobs=1", "--json"]
         child = subprocess.Popen(command, stdout=output, stderr=subprocess.DEVNULL)
         _, status, usage = os.wait4(child.pid, 0)
         child.returncode = os.waitstatus_to_exitcode(status)

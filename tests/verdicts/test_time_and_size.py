@@ -69,7 +69,7 @@ def test_a_group_loses_records_when_its_offsets_expire(run, tmp_path, table, pro
 
 def test_a_pipeline_begins_anew_when_its_offsets_expire(run):
     text = EXPIRING_OFFSETS + TWO_TOPICS + f'pipeline = [{{ {AWAY}, to = "out" }}]\n'
-    assert "redelivered" in run("75s", text).stdout
+    assert "given to a group again" in run("75s", text).stdout
     assert failures(run("75s", text + 'checks.forbid = ["redelivered"]', "--json", status=1)) == {
         "redelivered"
     }
@@ -78,7 +78,7 @@ def test_a_pipeline_begins_anew_when_its_offsets_expire(run):
 def test_the_generations_of_a_group_begin_again_when_it_has_expired(run, tmp_path):
     text = EXPIRING_OFFSETS + TOPIC + f"group = [{{ {AWAY}, count = 3 }}]\n"
     run("75s", text, "--history=h.jsonl")
-    assert "zombie-commit" in check_edited(tmp_path, 1, generations_restart=False)
+    assert "split-ownership" in check_edited(tmp_path, 1, generations_restart=False)
 
 
 def test_a_retry_is_written_again_when_its_producer_id_has_expired(run, tmp_path):
@@ -213,7 +213,7 @@ def test_large_sends_are_written(run, keys):
 @pytest.mark.parametrize(
     ("settings", "words"),
     [
-        (["duration=1000h"], ["duration", "192h"]),
+        (["duration=1000h"], ["duration", "8d"]),
         (["duration=100h"], ["producer[0]", "8 GiB", "'duration'"]),
         (["producer[0].batch=10000", "producer[0].value_bytes=1000000"], ["'value_bytes'"]),
         (["producer[0].value_bytes=2MiB"], ["value_bytes", "max.message.bytes"]),

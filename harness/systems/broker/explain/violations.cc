@@ -153,7 +153,7 @@ void add_expiry(Violation& violation, const checkers::Finding& finding,
   if (finding.anomaly != checkers::anomaly::lost_by_group || !violation.offset) return;
   const auto expiry = std::ranges::find_if(events, [&](const RunEvent& event) {
     return event.kind == RetentionDecided::point.name && event.is_about(finding.subject) &&
-           event.offsets.at(0) > *violation.offset;
+           !event.offsets.empty() && event.offsets.front() > *violation.offset;
   });
   if (expiry != events.end()) violation.witness.emplace_back(*expiry).weight = Weight::alarming;
 }
