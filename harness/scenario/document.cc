@@ -6,7 +6,7 @@
 namespace faultline::harness {
 namespace {
 
-// The reader limits the length of a line, so a long array has a line for each item.
+// A long array has a line for each item.
 std::string value_lines(const Node& node) {
   constexpr std::size_t one_line_bytes_max = 1000;
   std::string text = value_text(node);
@@ -130,9 +130,7 @@ std::string quote_key(std::string_view key) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
            c == '-';
   });
-  // A string may have any length, and the rest of a line may not.
-  constexpr std::size_t bare_bytes_max = 500;
-  return bare && key.size() <= bare_bytes_max ? std::string(key) : quote_text(key);
+  return bare ? std::string(key) : quote_text(key);
 }
 
 }  // namespace faultline::harness

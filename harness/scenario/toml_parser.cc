@@ -30,8 +30,8 @@ namespace faultline::harness {
 namespace {
 
 // Each dot in a key nests another table, and the TOML library recurses into each table. So limiting
-// the line length limits the stack depth. The library itself limits nested brackets to 256.
-constexpr std::size_t max_line_bytes = 4096;
+// the dots of a line limits the stack depth. The library itself limits nested brackets to 256.
+constexpr std::size_t max_line_dots = 2048;
 
 // A file with more syntax errors than this is assumed not to be TOML.
 constexpr std::size_t max_syntax_errors = 10;
@@ -213,14 +213,14 @@ std::size_t inert_bytes(std::string_view text) {
   return text.size();
 }
 
-// Returns the number of the first line that is too long, or 0 if there is none. Strings and
-// comments nest nothing, so they count as one byte.
-std::uint32_t overlong_line(std::string_view text) {
-  std::size_t bytes = 0;
+// Returns the number of the first line with too many dots outside strings and comments, or 0.
+std::uint32_t too_nested_line(std::string_view text) {
+  std::size_t dots = 0;
   for (std::size_t at = 0; at < text.size();
        at += std::max<std::size_t>(inert_bytes(text.substr(at)), 1)) {
-    bytes = text[at] == '\n' ? 0 : bytes + 1;
-    if (bytes > max_line_bytes)
+    if (text[at] == '\n') dots = 0;
+    if (text[at] == '.') ++dots;
+    if (dots > max_line_dots)
       return static_cast<std::uint32_t>(std::ranges::count(text.substr(0, at), '\n')) + 1;
   }
   return 0;
@@ -233,11 +233,11 @@ ParsedToml parse_toml(std::string_view text) {
   Statements statements(text);
   while (parsed.problems.size() < max_syntax_errors) {
     // A statement that is left out may have opened a string, so each attempt is measured.
-    if (const std::uint32_t line = overlong_line(statements.text()); line != 0) {
+    if (const std::uint32_t line = too_nested_line(statements.text()); line != 0) {
       parsed.problems.push_back({{line, 1},
                                  {},
-                                 "expected a line of at most " + std::to_string(max_line_bytes) +
-                                     " bytes, apart from its strings: break it"});
+                                 "expected at most " + std::to_string(max_line_dots) +
+                                     " dots in a line, apart from its strings: break it"});
       return parsed;
     }
 
@@ -259,7 +259,7 @@ ParsedToml parse_toml(std::string_view text) {
 }
 
 std::optional<Node> parse_toml_value(std::string_view text) {
-  if (overlong_line(text) != 0) return std::nullopt;
+  if (too_nested_line(text) != 0) return std::nullopt;
   std::variant<Node, SyntaxError> parsed = parse_all("value = " + std::string(text));
   Node* root = std::get_if<Node>(&parsed);
   if (root == nullptr || root->entries.size() != 1) return std::nullopt;

@@ -118,6 +118,12 @@ CLIENTS = "producer[0]", "producer[1]", "consumer[0]", "admin[0]", "group[0]", "
 MEMBERS = "pipeline[0]", "share_group[0]"
 NAME_BYTES = 249
 ROOMY = ("cluster.config.message.max.bytes=40000000",)
+SPARING = {
+    "producer[0]": ("producer[0].sends=2",),
+    "producer[1]": ("producer[1].sends=1",),
+    "admin[0]": ('admin[0].actions=["list_offsets"]',),
+    "share_group[0]": ('share_group[0].every="1s"',),
+}
 
 
 def topics(count, name_bytes):
@@ -136,7 +142,10 @@ def kafka_sizes(partitions, topic_count, brokers, clients, value_bytes, batch):
         topics(topic_count, 8),
         (f"cluster.brokers={brokers}",),
         (f"cluster.brokers={brokers}", f"topic[0].replication={brokers}"),
-        *((f"{table}.count={clients}",) for table in (*CLIENTS, *MEMBERS)),
+        *(
+            (f"{table}.count={clients}", *(SPARING.get(table, ()) if clients > 100 else ()))
+            for table in (*CLIENTS, *MEMBERS)
+        ),
         *((*records(i, 1, value_bytes, 2), *ROOMY) for i in (0, 1)),
         (*records(0, 5, value_bytes, 1), *ROOMY),
         (*records(0, 1, value_bytes, 2), 'producer[0].codecs=["zstd"]'),

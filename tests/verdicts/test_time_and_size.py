@@ -268,4 +268,4 @@ def test_a_report_with_long_lists_and_texts_replays(run, tmp_path):
     "before", ["", '# "\n', "a = '''\n\"'''\n", 'a = "\\""\n', 'a = """"b""""\n']
 )
 def test_a_key_cannot_nest_deeply_enough_to_overflow_the_stack(run, before):
-    assert "at most 4096 bytes" in run("1s", before + "b." * 100000 + "b = 1", status=2).stderr
+    assert "at most 2048 dots" in run("1s", before + "b." * 100000 + "b = 1", status=2).stderr
