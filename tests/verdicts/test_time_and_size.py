@@ -77,8 +77,8 @@ def test_a_pipeline_begins_anew_when_its_offsets_expire(run):
 
 def test_the_generations_of_a_group_begin_again_when_it_has_expired(run, tmp_path):
     text = EXPIRING_OFFSETS + TOPIC + f"group = [{{ {AWAY}, count = 3 }}]\n"
-    run("75s", text, "--history=h.jsonl")
-    assert "split-ownership" in check_edited(tmp_path, 1, generations_restart=False)
+    run("75s", text, '--set=group[0].stay=["2s", "6s"]', "--history=h.jsonl")
+    assert "zombie-commit" in check_edited(tmp_path, 1, generations_restart=False)
 
 
 def test_a_retry_is_written_again_when_its_producer_id_has_expired(run, tmp_path):
