@@ -23,6 +23,7 @@ inline constexpr Bug kafka_7415{"kafka-7415", "a leader notes its epoch at its f
                                 "a leader notes its epoch at its election, before it serves"};
 inline constexpr Bug kafka_7786{"kafka-7786", "a response from an older leader epoch is applied",
                                 "a response from an older leader epoch is ignored"};
+// With this bug, a leader also goes on leading with a log that it cannot read.
 inline constexpr Bug kafka_8400{"kafka-8400",
                                 "the -1 fields of a failed read update a follower's state",
                                 "a failed read updates nothing"};
@@ -34,6 +35,9 @@ inline constexpr Bug kafka_13916{"kafka-13916", "a fenced replica joins the ISR"
 inline constexpr Bug kip_966{"kip-966",
                              "the last ISR member is trusted after it lost unsynced data",
                              "eligible leader replicas know who still has it"};
+// With this bug, a controller also responds without asking a majority whether it still leads, and
+// brokers keep asking the controller that they know, as Kafka's did at that time. Otherwise no
+// broker would get the wrong response.
 inline constexpr Bug kafka_14154{"kafka-14154",
                                  "a lagging controller reports a newer leader epoch as fenced",
                                  "it says that it is not the controller"};
@@ -146,6 +150,7 @@ inline constexpr Bug follower_misses_tombstone{
 inline constexpr Bug compaction_forgets_producer{
     "compaction-forgets-producer", "compaction removes the last batches of a producer",
     "the headers of a producer's last batches stay"};
+// With this bug, recovery ignores all three signs of damage that it has.
 inline constexpr Bug damage_taken_for_torn{
     "damage-taken-for-torn",
     "recent damage is cut off as if it were an interrupted write, and the replica stays eligible",

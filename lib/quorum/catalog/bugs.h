@@ -16,6 +16,8 @@ inline constexpr Bug kafka_15489{"kafka-15489", "a leader that hears from no maj
 inline constexpr Bug raft_figure_8{"raft-figure-8",
                                    "an entry of an older term is committed by counting replicas",
                                    "only entries of the current term are committed by counting"};
+// With this bug, a controller that is cut off also still reports the voters, because the operator's
+// command asks for them before it changes them.
 inline constexpr Bug raft_single_server_change{
     "raft-single-server-change",
     "voters may change before an entry of the leader's term is committed",
@@ -43,6 +45,8 @@ inline constexpr Bug format_overwrites_log{
 inline constexpr Bug retired_nodes_lock_out{
     "retired-nodes-lock-out", "the nodes in the settings lock a node out, even if they are retired",
     "only members can lock a node out"};
+// With this bug, neither the command nor a later check tests the address, and the address in the
+// log is always used.
 inline constexpr Bug voter_address_unchecked{
     "voter-address-unchecked", "a voter is added with any address, which is never checked",
     "a voter must answer at its address"};
