@@ -1,3 +1,5 @@
+// A program's retries keep their pace during a rest. Metadata requests and connections to Kafka
+// keep theirs only for their first attempts (trace/retries.cc).
 #include "app/check/coalescing.h"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// An unread output is usually fine. But a service that gets only its own messages, or that serves
+// requests and only listens for notifications, counts as idle if another service writes an unread
+// channel on that server or of that name. Notifications do not make up for an idle queue.
 #include "app/check/participation.h"
 
 #include <re2/re2.h>

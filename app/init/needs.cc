@@ -1,3 +1,6 @@
+// Besides what an error names, a run can show two needs. A program that reads only some partitions
+// gets topics with one partition. A program that crashes without having read an env file gets the
+// first such file of its project.
 #include "app/init/needs.h"
 
 #include <fmt/format.h>

@@ -1,3 +1,6 @@
+// The first kills, new instances, the longest faults, and faults at the first or last request
+// always run alone. A turn ends only when the program has recovered, so one that takes minutes for
+// that, as with a long AckWait, gains little from batches.
 #include "app/plan/batches.h"
 
 #include <fmt/format.h>
