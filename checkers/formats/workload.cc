@@ -1,3 +1,8 @@
+// A queue is checked as total-queue if its history has drain, publish, fetch or next-message, send
+// with receive, only enqueue, a dequeue that fails for an empty queue or without an error, or
+// batches on one side only. Any other history of enqueue and dequeue is checked for
+// linearizability. A history with remove or contains is a linearizable set, because Jepsen's set
+// checker lacks those operations.
 #include "checkers/formats/workload.h"
 
 #include <fmt/format.h>

@@ -1,3 +1,7 @@
+// A request is late if it was delayed, and arrives after its sender has closed the connection or
+// after a later request of its kind. A response is lost if the client closes the connection without
+// it. The chain of a loss follows the partition that has lost most if a truncation there explains
+// that, and otherwise the record of the finding.
 #include "harness/why/causal_chain.h"
 
 #include <algorithm>
