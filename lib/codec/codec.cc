@@ -1,4 +1,14 @@
 // Decodes, encodes and prints all messages by recursing over their WireType.
+//
+// The interpreter reaches members by their offsets, so it cannot reorder fields between versions,
+// which Kafka never does. A template instance for each version would be twelve times the code, to
+// save comparisons that the processor predicts. With C++ reflection, a table could name only what
+// differs from the member.
+//
+// In a plain version, a string has an int16 length, arrays and bytes have an int32 length, and -1
+// is null. In a flexible version, each has its length plus one as an unsigned varint, 0 is null,
+// and a struct ends with `count { tag size value }`. A nullable struct begins with the byte 1 or
+// -1.
 #include "codec/codec.h"
 
 #include <fmt/format.h>

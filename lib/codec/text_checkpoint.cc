@@ -1,3 +1,6 @@
+// Seals and opens the text of a checkpoint. Replacing one costs two syncs, so it is not for every
+// append. Kafka's recovery-point-offset-checkpoint is one file for all partitions, and has no
+// checksum.
 #include "codec/text_checkpoint.h"
 
 #include <fmt/format.h>

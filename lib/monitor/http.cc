@@ -1,3 +1,5 @@
+// Parses a request with Boost.Beast, because the build needs Boost anyway. Beast's streams and
+// serializers are not used, because they need Asio's executors, which the seam hides.
 #include "monitor/http.h"
 
 #include <algorithm>

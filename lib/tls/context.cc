@@ -1,3 +1,5 @@
+// Builds and checks a Context. Stores are read again on a timer, because Kafka reloads them only on
+// request, and a certificate that was renewed without that request expires in use.
 #include "tls/context.h"
 
 #include <fmt/format.h>

@@ -1,3 +1,5 @@
+// ext4 and XFS keep a prefix of the changes of names, but POSIX promises no more than names.h does.
+// Code that is right in this model is right there.
 #include "sim/disk/names.h"
 
 #include <algorithm>

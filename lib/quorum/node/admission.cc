@@ -2,6 +2,16 @@
 // claims to be. This file gathers the evidence, and quorum/raft/identity.h decides.
 //
 // The check runs once for each start of a peer's process.
+//
+// A restart on the same machine needs no Inquiry, because it connects from the host that is known
+// to have its address. A claim from another host is checked, because a cloned machine resolves its
+// host name to itself. The check takes one connection, or two election timeouts if the address is
+// silent.
+//
+// A voter finds out whether it has moved by comparing its listeners with its address in the log,
+// and by an Inquiry to itself if a wildcard or a host name leaves a doubt. An observer compares
+// them with the file `address`. A majority that has all moved confirms itself, and replaces every
+// old address.
 #include <fmt/format.h>
 
 #include "quorum/catalog/bugs.h"

@@ -4,6 +4,10 @@
 // happen for a paused process, and a machine without power sends nothing, so timeouts handle those
 // cases. A wrong verdict costs an election or a failover, never a record. Design:
 // docs/internals/design/quorum.md#failover.
+//
+// Every node has a stream to the leader, and opens a new one as soon as it ends. If there is none
+// after 10 ms, each side probes the other's listener. A new controller also probes the broker of
+// its predecessor.
 #include <array>
 
 #include "quorum/node/node.h"

@@ -1,3 +1,6 @@
+// An incarnation has 96 random bits. It lies in the 16 bytes in which logs from before 0.1.0 have
+// the leader's directory id, so an entry has the same format in both. A lineage covers the last
+// 1,000 terms, and snapshots keep it.
 #include "quorum/raft/history.h"
 
 #include <algorithm>

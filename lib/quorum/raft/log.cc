@@ -1,4 +1,8 @@
 // The log is a deque. Entries are appended and truncated at the back, and discarded at the front.
+//
+// The first entry names the first voters, so observers and later voters learn them like any other
+// entry. Reconsider keeping the log in memory when the metadata between two snapshots no longer fit
+// comfortably.
 #include "quorum/raft/log.h"
 
 #include <algorithm>

@@ -3,6 +3,10 @@
 // send_to() decides what each node gets next. It is called with Send::news after any event that may
 // allow sending, and with Send::heartbeat when a heartbeat is due. A heartbeat refers to the last
 // entry sent. If entries were lost, the receiver rejects the heartbeat and the leader probes again.
+//
+// Leaders push entries, several messages deep. Pulling (KIP-595) would bring a commit to followers
+// one fetch later, or need parked fetches. Partitions do pull, because their fetch path exists
+// anyway.
 #include <algorithm>
 
 #include "base/check.h"

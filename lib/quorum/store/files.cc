@@ -1,3 +1,6 @@
+// A torn record has a sector of zeros or ends in zeros, because the file only grows into fresh
+// space. A whole record never ends in zeros, because its read_round is all ones. So the file must
+// be neither recycled nor filled beforehand.
 #include "quorum/store/files.h"
 
 #include <fmt/format.h>

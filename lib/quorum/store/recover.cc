@@ -1,5 +1,10 @@
 // Opens a Store: reads the files and makes them durable again. Damaged files are set aside or
 // rejected.
+//
+// A damaged log or snapshot is renamed, and the node begins with an empty log; the promises keep
+// the old end until the log has reached it again. If the promises are damaged the other files are
+// believed, and if the vote is, the promises are. A log without a vote and without promises is
+// damage.
 #include <fmt/format.h>
 
 #include <algorithm>

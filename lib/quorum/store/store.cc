@@ -1,3 +1,6 @@
+// Writes a Store's files. Before a large log is discarded, the records that stay are copied while
+// appends go on. A replaced file is freed in steps, unless it has another name, as in a backup made
+// of hard links.
 #include "quorum/store/store.h"
 
 #include <fmt/format.h>

@@ -1,3 +1,6 @@
+// Files of the real backend. A small write on the reactor's thread can block if much is unwritten,
+// but a log that syncs what it acknowledges has little unwritten. Unlink and close have their own
+// lane, because they can take a millisecond a megabyte.
 #include "runtime/asio/real_file.h"
 
 #include <fcntl.h>
