@@ -1,3 +1,7 @@
+// The first controller makes the min.insync.replicas of its file a record, as Kafka does with
+// KIP-966, because files change one after the other. It also puts every feature at its highest
+// level. Later, levels change only by UpdateFeatures, or when every registered broker knows a
+// higher metadata.version.
 #include "broker/controller/controller.h"
 
 #include <fmt/format.h>

@@ -1,3 +1,6 @@
+// With an empty ISR and ELR, the controller waits for all replicas that last had everything, or for
+// every replica if all of those have lost their disks. It elects the one with the greatest epoch
+// and end, and marks the partition as recovering, because records may be lost.
 #include "broker/controller/election.h"
 
 #include <algorithm>

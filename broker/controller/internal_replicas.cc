@@ -1,3 +1,6 @@
+// A pin is a Config record of scope -1, whose name is the topic's id and whose key is the
+// partition's index. Its value is `pinned`, or `growing to 1,2` for the controller's last move. If
+// the new broker stops before it is in sync, the partition goes on without it.
 #include "broker/controller/internal_replicas.h"
 
 #include <fmt/format.h>

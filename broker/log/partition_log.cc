@@ -1,6 +1,10 @@
 // This file opens, fences, configures and closes a log, and implements its wait functions. Each
 // other part of a log's work has its own file: append.cc, writer.cc, flusher.cc, save.cc,
 // log_read.cc, take_back.cc, truncate.cc, trim.cc, repair.cc.
+//
+// An append learns of its failure by a ticket, because an offset that was taken back is given
+// again. With flush.messages above 1, a segment that has stopped growing is synced at the latest
+// before retention looks at it.
 #include "broker/log/partition_log.h"
 
 #include <utility>

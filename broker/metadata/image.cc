@@ -1,3 +1,6 @@
+// A record of a partition with three replicas takes some 70 bytes, where a change of its leader
+// would take 10; elections are rare beside produced data. A record that does not fit what came
+// before is corrupt, because the controller never makes one.
 #include "broker/metadata/image.h"
 
 #include <fmt/format.h>

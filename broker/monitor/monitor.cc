@@ -1,3 +1,6 @@
+// The default level of the log is notice, because the simulator's reports need the events at info,
+// and one event for each partition is too much for an operator. Histograms of latencies could be
+// summed over brokers, but Kafka's dashboards read quantiles.
 #include "broker/monitor/monitor.h"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// A broker learns the metadata as a node of the quorum. A cache that brokers poll from the
+// controller would be a second way to learn the same thing, without the quorum's proof.
 #include "broker/node/broker.h"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// Checks a client's batch, which is refused whole at the first broken rule. A consumer never gets
+// past a batch that it cannot read, so what Java cannot read is refused although our libraries read
+// it. Stored batches are read without these rules.
 #include "broker/protocol/produced_batch.h"
 
 #include <algorithm>

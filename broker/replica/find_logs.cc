@@ -2,6 +2,10 @@
 //
 // Reading is kept apart from changing, because commands that only list use it too. find_logs()
 // collects each change as a chore, and take_logs() makes them.
+//
+// The second copy of a log becomes a stray without a comparison, which would read both copies at
+// the start, and only save an operator one command. The other copy is not removed while the noted
+// one is marked as damaged.
 #include <fmt/format.h>
 
 #include <algorithm>

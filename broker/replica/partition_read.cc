@@ -1,5 +1,9 @@
 // The read path: consumers read up to the high watermark, and followers read up to the written end
 // of the log.
+//
+// The read itself leaves empty batches out for consumers, so that holds for every stored log,
+// wherever segments and epochs end. Only if no record follows does a consumer get one empty batch,
+// as at the end of a log that an earlier version has compacted.
 #include <algorithm>
 #include <utility>
 

@@ -1,4 +1,7 @@
 // Opens, looks up and closes replicas. See reconcile.cc for how they follow the metadata.
+//
+// All leaders are ticked together, twice in a lag time, so a partition needs no timer. Every
+// follower is told a new log start within 5 ms, because a client that deletes records waits for it.
 #include "broker/replica/replicas.h"
 
 #include <algorithm>

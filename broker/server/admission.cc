@@ -1,3 +1,6 @@
+// A connection always gets 16 KiB of each memory pool, and one that takes more has to leave memory
+// for those that take less. Nodes have their own pool, or producers could use up the memory that
+// followers need to acknowledge their writes.
 #include "broker/server/admission.h"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// A row names its access rule because a forgotten check fails no ordinary test. The handlers of
+// Kafka and Redpanda check ACLs themselves, and Redpanda has released four APIs without a check,
+// and one with the wrong right.
 #include "broker/server/dispatch.h"
 
 #include <array>

@@ -1,3 +1,6 @@
+// Another request in the middle of a login gets ILLEGAL_SASL_STATE before the close only if it is
+// Metadata, or if its response has an error code for the whole request. Kerberos is missing because
+// it needs a KDC, which the simulator lacks.
 #include "broker/server/login.h"
 
 #include <algorithm>

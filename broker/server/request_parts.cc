@@ -1,3 +1,5 @@
+// Each part counts as a request of its own, so a name that is in two parts is served twice. Error
+// messages of such a request are cut at 200 bytes.
 #include "broker/server/request_parts.h"
 
 #include <algorithm>

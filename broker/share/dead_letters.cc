@@ -4,6 +4,9 @@
 // Kafka archives the record even if its letter cannot be written. Here the record stays in the
 // window, and the broker warns and retries until the topic works or the group no longer names it.
 // A batch has the letters of one member, and waits until that member's quota allows it.
+//
+// A new leader does not know who caused the letters that it finds waiting, and applies the default
+// quota to them. A letter whose record has left the log has the header copy.missing.
 #include <fmt/format.h>
 
 #include <algorithm>

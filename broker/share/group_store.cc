@@ -1,3 +1,7 @@
+// Memory becomes scarce at three quarters of the budget: a further partition is refused, and the
+// others have ten records in flight. When all is used, an acknowledgement that adds ranges beyond
+// 32 is refused. For a group with more than 1/128 of the memory, these steps come at a half and at
+// two thirds.
 #include "broker/share/group_store.h"
 
 #include <algorithm>

@@ -1,6 +1,10 @@
 // Envelope: the controller checks a forwarded request against its own ACLs, because the broker's
 // ACLs may be stale. The fiber does not suspend between the check and the decision, so the ACL that
 // allowed a request cannot be removed in between.
+//
+// A forwarded request is authorized twice: the broker's check keeps clients without rights away
+// from the controller, and holds while the controller has no authorizer yet. A cluster with neither
+// an authorizer nor ACLs sends no envelopes.
 #include "broker/controller/service/envelope.h"
 
 #include <array>

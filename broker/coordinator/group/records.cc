@@ -1,3 +1,5 @@
+// One decision is one batch, which lasts as a whole or not at all, and can exceed
+// max.message.bytes. A load deletes records whose group or member is gone.
 #include <fmt/format.h>
 
 #include <algorithm>

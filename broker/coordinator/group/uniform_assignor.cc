@@ -4,6 +4,9 @@
 // member with at least two fewer, if necessary along a chain of members. When no such chain is left
 // the balance is the best possible (Harvey, Ladner, Lovász, Tamir: "Semi-matchings for bipartite
 // graphs and load balancing", 2006).
+//
+// If all members subscribe alike, the fewest possible partitions move. The work is bounded: where
+// mixed subscriptions need more, the next assignment improves the balance.
 #include <algorithm>
 #include <functional>
 #include <numeric>

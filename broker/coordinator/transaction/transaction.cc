@@ -1,3 +1,6 @@
+// Encodes a Transaction. Tags 0 and 10000 have the producer id and epoch before the last rise, as
+// long as their holder may repeat its request. Tag 1 has the producer id that takes over when the
+// markers use up epoch 32767, and tag 2 is 2 if the ending has raised the epoch.
 #include "broker/coordinator/transaction/transaction.h"
 
 #include <algorithm>

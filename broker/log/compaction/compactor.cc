@@ -1,3 +1,6 @@
+// A pass runs on the broker's thread, so the simulator runs it too, and it lets requests run
+// between batches. Beside the keys, it holds its buffers, one decompressed batch, and 100 bytes for
+// each producer. A filler never crosses leader epochs.
 #include "broker/log/compaction/compactor.h"
 
 #include <algorithm>

@@ -1,3 +1,8 @@
+// Epochs that start past the log's end are dropped, and so is one that is said to start where a
+// batch of a lower epoch lies: the log led it without a batch, and then followed another leader. A
+// log that ends below the reach of its compaction was starting over when it crashed, and is
+// emptied. A damaged marker between the end of producer-state and the recovery point refuses the
+// log, because its transaction's outcome is unknown.
 #include "broker/log/recovery/recovery.h"
 
 #include <fmt/format.h>

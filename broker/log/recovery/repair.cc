@@ -1,5 +1,8 @@
 // Repair: damaged batches are written again, in place, from another replica's copy
 // (repair_location.h).
+//
+// A failed write or sync of a repair fences the log as usual, because one that has timed out could
+// still land when other batches lie there.
 #include <algorithm>
 
 #include "broker/log/own_fiber.h"

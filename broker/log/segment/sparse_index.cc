@@ -1,3 +1,6 @@
+// A time entry has the newest timestamp of all batches before it, because producers set timestamps,
+// and a batch may be older than its predecessor. That value never falls, so it can be searched. A
+// batch without timestamps does not change it.
 #include "broker/log/segment/sparse_index.h"
 
 #include <algorithm>

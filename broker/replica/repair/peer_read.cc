@@ -1,3 +1,5 @@
+// A read for a repair names the epoch of the asking broker, which no consumer has. It uses its own
+// connection, so that it passes the fetches that wait for records.
 #include "broker/replica/repair/peer_read.h"
 
 #include <limits>

@@ -10,6 +10,10 @@
 // batches were never committed.
 // 5. Drop the log, if another replica leads and the log cannot be truncated.
 // 6. Wait for another replica to come back, or for an operator (salvage.h).
+//
+// Without the truncation, an unreadable batch that was never committed would keep a leader's
+// followers out for ever. The repair gives a compacted log only batches that no replica has
+// changed.
 #include <algorithm>
 #include <utility>
 

@@ -1,3 +1,6 @@
+// An ACL has no id, unlike in Kafka's records: equal ACLs are one, so a removal can name the ACL
+// itself. A property test compares the index with a plain scan, because Kafka's index once skipped
+// a prefix.
 #include "broker/security/acl/table.h"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// A state epoch recurs only after 2^31 records of the log. An older program skips both tags with
+// the log's epochs, and drops them when it writes the state. If the coordinator has not seen a
+// topic's deletion, its state stays until offsets.retention.minutes after its last change.
 #include "broker/coordinator/group/share/share_states.h"
 
 #include <algorithm>
