@@ -1,3 +1,5 @@
+// The first voters of an ensemble that began empty have the directory id (1, ID), and a server that
+// began alone has (2, a random number).
 #include "zookeeper/server/founding.h"
 
 #include <algorithm>

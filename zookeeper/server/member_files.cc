@@ -1,3 +1,6 @@
+// The znode gets the most frequent line for each server. An outdated file counts as a change if a
+// majority has it, or exactly the servers that it lists. Refusing to start with another list would
+// also refuse the first step of each change.
 #include "zookeeper/server/member_files.h"
 
 #include <algorithm>

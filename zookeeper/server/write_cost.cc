@@ -1,3 +1,6 @@
+// A connection may have waiting requests that take about 5 ms to apply, and the server 20 ms;
+// beyond that, a connection with a waiting request is not read. Writes of more than about 3 ms
+// enter the log one at a time. No rule of apply() depends on these bounds.
 #include "zookeeper/server/write_cost.h"
 
 #include <algorithm>

@@ -1,3 +1,14 @@
+// The files are in version-2/, or in the named directory itself:
+//
+//   snapshot.ZXID = "ZKSN" version:int32 database:int64 [session:int64 timeout_ms:int32]
+//                   [key:int64 acl] node* "/":string adler32:int64
+//   node          = path data acl_key czxid mzxid ctime mtime version cversion aversion owner pzxid
+//   log.ZXID      = "ZKLG" version:int32 database:int64 (adler32:int64 transaction:buffer 0x42)*
+//   transaction   = session:int64 xid:int32 zxid:int64 time_ms:int64 type:int32 body
+//
+// The root has the empty path, the ACL key -1 is the open ACL, and `owner` also marks containers
+// and TTL znodes. A log ends in zeros. Without a snapshot, the logs must begin with the first
+// transaction.
 #include "zookeeper/tree/import.h"
 
 #include <fmt/format.h>

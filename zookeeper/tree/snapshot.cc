@@ -1,3 +1,6 @@
+// Znodes are sorted by depth and then by path, and sessions by id. A znode that changes before the
+// snapshot has reached it leaves a copy of its old value, so the server neither pauses nor forks.
+// Each znode repeats its ACL, and watches and session timers are not stored.
 #include "zookeeper/tree/snapshot.h"
 
 #include <array>

@@ -1,3 +1,6 @@
+// A resume, a barrier, a `sync` and an ignored command take no zxid, and every replica skips a
+// command that does not parse. A session's id is the next free number if an imported session has
+// the usual one.
 #include "zookeeper/tree/state.h"
 
 #include "base/check.h"

@@ -1,3 +1,6 @@
+// A server of the first release closes the connection at a claim or a question. The connector then
+// dials again without a claim, and a peer without a claim is admitted only while such a server
+// answers at its address.
 #include "zookeeper/server/peers/member_check.h"
 
 #include <fmt/format.h>
