@@ -1,3 +1,7 @@
+// Skipping begins when the program has been idle for its session or transaction timeout and ten
+// seconds; with uncommitted input, the rebalance timeout counts too. The proxy holds an empty long
+// poll back until a step is over. Reconsider these rules when a correct program gets a timeout
+// during a skip, or recovers on a timer of a server.
 #include "app/check/time_skip.h"
 #include "app/trace/trace_view.h"
 

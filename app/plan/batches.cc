@@ -1,6 +1,10 @@
 // The first kills, new instances, the longest faults, and faults at the first or last request
 // always run alone. A turn ends only when the program has recovered, so one that takes minutes for
 // that, as with a long AckWait, gains little from batches.
+//
+// A run for one fault pays for the servers, the program's start, its records and all waits, and no
+// single part of that is large. A mistake that needs more records in flight than a turn has is left
+// to the runs that are not batched.
 #include "app/plan/batches.h"
 
 #include <fmt/format.h>

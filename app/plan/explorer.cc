@@ -1,3 +1,6 @@
+// A new run keeps the pace of its parent's input, so it is identical to its parent until the
+// targeted request. Workers are forked anew for each wave, and lose the copies of restarts that
+// they have made.
 #include "app/plan/explorer.h"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// With faults only at requests that move a record, a waiting worker would meet no outage, and a
+// SELECT that writes would meet no error. Later input is not held back under `last-value`, because
+// that changes the expected values, and the input after a fault is what shows a stall.
 #include "app/plan/matrix.h"
 #include "app/plan/random_faults.h"
 #include "app/trace/trace_view.h"

@@ -1,3 +1,4 @@
+// Holding the whole connection misses a reordering between two subscriptions on one connection.
 #include "app/protocols/late_stream.h"
 
 #include <cstring>

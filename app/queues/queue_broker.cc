@@ -1,3 +1,7 @@
+// After the faults, and while a turn waits, the harness asks the server about input that does not
+// move. That input is late while the server has something to deliver, and lost otherwise. The wire
+// does not show everything: after a power loss of JetStream, a message can seem to wait although
+// the server has nothing to deliver.
 #include "app/queues/queue_broker.h"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// The baselines for irregular input and for turns run beside the first runs, which count only if
+// the final plan has them too. The two hours of the first baseline do not, because a run with
+// traced processes cannot be forked, so a worker would have to repeat that baseline.
 #include "app/search/search.h"
 
 #include <algorithm>

@@ -1,4 +1,7 @@
 // Faultline's own Kafka cluster, as the test of an application sees it (model/cluster.h).
+//
+// Kafka's tables in the scenario file also hold the programs, so the build needs this folder. A
+// second simulated broker would have to move the programs out of those tables.
 
 #include "app/model/cluster.h"
 #include "app/servers/kafka/broker_faults.h"

@@ -1,5 +1,8 @@
 // Names the requests of S3's REST API, and joins those of a multipart upload into a transaction
 // (see "Uploading and copying objects using multipart upload" in Amazon's guide).
+//
+// The server is a real one, because an S3 of our own would be much code outside our subject. The
+// completion of an upload is its commit, so the explanations for SQL apply unchanged.
 #include <fmt/format.h>
 #include <re2/re2.h>
 
