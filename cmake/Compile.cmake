@@ -10,6 +10,10 @@
 # With clang each kind has a precompiled header in cmake/precompiled/; g++ accepts one only if every
 # flag is the same. Only outside headers belong there, because they never change. A source still
 # includes what it uses: `./dev lint` compiles each changed one without these headers.
+#
+# A precompiled header with the 300 most used headers of our own would save 1 to 4 s in a large
+# unit, and cost 14 s once and half a second in each small unit. The full build keeps its line
+# tables, which profilers and debuggers need.
 set(FAULTLINE_hot_OPTIONS ${FAULTLINE_PROFILE_OPTIONS})
 set(FAULTLINE_cold_OPTIONS -O0)
 set(FAULTLINE_test_OPTIONS -O0 $<$<BOOL:${FAULTLINE_SANITIZE}>:-fno-sanitize=all>)

@@ -4,6 +4,9 @@
 # The compiler cannot check that, because it gets the sources of many components at once. RULES sets
 # COMPONENT, its FOLDERS, and the folders that are VISIBLE to it. It is enough to read the direct
 # includes: what a visible header includes is visible too.
+#
+# An include is written as the header lies in the tree, so moving a folder between targets changes
+# no source.
 cmake_minimum_required(VERSION 4.4)
 include(${RULES})
 file(REMOVE ${RULES}.checked)

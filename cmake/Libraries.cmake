@@ -2,6 +2,10 @@
 #
 # Everything in libraries.txt is looked for before anything is reported, so that one error lists
 # all that is missing. FAULTLINE_WITH lists the optional parts whose libraries are there.
+#
+# ISA-L spares us a CRC-32C in assembly for each processor. clang 22 is used because Debian's clang
+# 14 lacks parts of C++23. Catch2 3 compiles faster than Debian 12's version, and
+# tests/support/catch2.h hides their differences.
 set(missing "")
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   set(minimum 22)

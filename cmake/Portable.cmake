@@ -4,6 +4,10 @@
 #   faultline_portable   the program of a release, in build/PRESET/portable. It needs only glibc
 #   faultline_packaged   that of the Debian package, in build/PRESET/packaged. It shares the
 #                        system's C libraries, such as OpenSSL
+#
+# A release thus holds the code that the tests ran, gives the same hash for a seed, and costs no
+# second compilation. The packaged program links statically each library that needs libstdc++, which
+# would otherwise load a second copy of it.
 set(FAULTLINE_PORTABLE ${PROJECT_SOURCE_DIR}/packaging/portable)
 
 # faultline_relink(NAME WHICH [SOURCES file...] [ARCHIVES file...]): link.sh explains WHICH.
