@@ -1,3 +1,6 @@
+// The client sends one request at a time on each connection, and needs most of one core. 64 groups
+// lie in many logs, each with its own syncs. The broker reads and syncs logs on tmpfs without
+// another thread, so a disk costs more than its own time.
 #include "tests/bench/coordinators_bench.h"
 
 #include "tests/bench/compaction_bench.h"

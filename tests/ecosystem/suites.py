@@ -1,5 +1,11 @@
 """Runs the test suites of two client libraries, as their authors publish them. Neither expects
-brokers to be killed."""
+brokers to be killed.
+
+franz-go's Test848RegexBrokerResolves has a race on any broker: it stops after two topics, and an
+internal topic that its expression also matches can be one of them. kafka-python's
+test_kafka_consumer can fail on a busy machine, when its consumer subscribes during its first
+request for metadata and does not ask again.
+"""
 
 import sys
 from xml.etree import ElementTree

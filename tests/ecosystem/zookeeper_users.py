@@ -1,5 +1,11 @@
 """Tests programs that use ZooKeeper, unmodified: the tests of kazoo and Curator, the two shells,
-Kafka 3.9, Storm, Hadoop, Flink."""
+Kafka 3.9, Storm, Hadoop, Flink.
+
+Curator's queues are not run while servers are killed, because a queue without a lock drops an item
+if the response to its delete is lost. Its tests with TestingCluster are left out, because they
+would test Apache's servers. In TestTreeCache.testKilledSession, the Java client queues a simulated
+expiry before it marks itself closed, so Curator sometimes still closes the session on the server.
+"""
 
 import contextlib
 import subprocess

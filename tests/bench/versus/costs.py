@@ -1,5 +1,10 @@
 """Measures the processor time of one broker for each message of kcat, in plain text and with TLS,
-beside Apache Kafka's."""
+beside Apache Kafka's.
+
+A measurement is the time of the broker's process in user and kernel mode. Kafka has five more runs
+before each load to warm up. At 1 KB most of the time is the kernel's, which copies the bytes twice
+and makes pages for the page cache.
+"""
 
 import contextlib
 import statistics

@@ -1,5 +1,11 @@
 """Measures how long partitions take no write after their leader was killed, or after its machine
-fell silent."""
+fell silent.
+
+Each kill meets new producers, which do not still back off from the kill before, and the broker gets
+its partitions back in between. Some kills hit the quorum's leader. For a silent machine, a new
+producer starts every 100 ms, and the time runs until all partitions have acknowledged a record of
+one.
+"""
 
 import contextlib
 import os

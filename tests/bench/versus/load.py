@@ -1,5 +1,9 @@
 """Measures what a cluster costs without faults: its start, its memory, and writes of librdkafka
-with acks=all to three replicas."""
+with acks=all to three replicas.
+
+The start lasts from empty directories until all three brokers respond, and formatting counts only
+for Faultline. Latency is that of 2,000 messages, one at a time.
+"""
 
 import itertools
 import statistics

@@ -1,5 +1,10 @@
 """Measures share groups on one partition beside Apache Kafka: the brokers' processor time for an
-acknowledged record, and the pause after `kill -9` of the leader."""
+acknowledged record, and the pause after `kill -9` of the leader.
+
+Processor time counts while the consumers work off the first nine tenths of 100,000 records, without
+writing them. The pause is the longest time between two confirmed acknowledgements of one consumer.
+Each kill meets a new group, so the leader is sometimes its coordinator too.
+"""
 
 import contextlib
 import itertools
