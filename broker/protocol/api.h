@@ -2,8 +2,12 @@
 // codecs and the ApiVersions response. Each listener's dispatcher chooses which APIs it serves and
 // advertises.
 //
-// Reference: the message definitions of Apache Kafka; docs/internals/formats/wire.md says where our
-// ranges are narrower and why.
+// Produce below version 3 is not served, because it carries record formats that we do not read. It
+// is advertised all the same, because librdkafka takes a minimum above 0 for a broker without gzip,
+// snappy and lz4, and never sends those versions to a broker that has newer ones.
+// ListConfigResources lacks version 0, which is for client metrics.
+//
+// Reference: the message definitions of Apache Kafka.
 #pragma once
 
 #include <array>
