@@ -14,6 +14,11 @@
 # A precompiled header with the 300 most used headers of our own would save 1 to 4 s in a large
 # unit, and cost 14 s once and half a second in each small unit. The full build keeps its line
 # tables, which profilers and debuggers need.
+#
+# The linker is mold, or else lld; gold is deprecated. LLVM's internal switches have few users in
+# optimised code, so we do without a lower inlining threshold, which would save 7 % of a hot unit in
+# the light build. -O1 without any inlining compiles more slowly: 69 s against 27 s for the quorum's
+# unit.
 set(FAULTLINE_hot_OPTIONS ${FAULTLINE_PROFILE_OPTIONS})
 set(FAULTLINE_cold_OPTIONS -O0)
 set(FAULTLINE_test_OPTIONS -O0 $<$<BOOL:${FAULTLINE_SANITIZE}>:-fno-sanitize=all>)

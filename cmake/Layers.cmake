@@ -7,6 +7,9 @@
 #
 # An include is written as the header lies in the tree, so moving a folder between targets changes
 # no source.
+#
+# An include folder of links for each component would let the compiler check the rules, but not in a
+# unit of several components, and error messages would name the links.
 cmake_minimum_required(VERSION 4.4)
 include(${RULES})
 file(REMOVE ${RULES}.checked)

@@ -6,6 +6,17 @@
 # ISA-L spares us a CRC-32C in assembly for each processor. clang 22 is used because Debian's clang
 # 14 lacks parts of C++23. Catch2 3 compiles faster than Debian 12's version, and
 # tests/support/catch2.h hides their differences.
+#
+# fmt was preferred to iostreams, and has the syntax of std::format. toml++ was preferred to YAML
+# and to a parser of our own, because it gives each value's line and column. Unlike getopt, CLI11
+# derives subcommands and good messages from a declaration. RapidJSON is not needed, because JSON is
+# never on a hot path. nlohmann-json cannot replace libbson, because it reads no ObjectId and no
+# date. D3 would leave the charts to us. GoogleTest's names are identifiers, where Catch2's are
+# sentences. A loop over random inputs shrinks nothing, unlike RapidCheck, and a list of tests in
+# CMake can leave one out, unlike pytest.
+#
+# We write no BPF, HPACK codec or queue clients of our own: libseccomp knows the names of system
+# calls, curl uses nghttp2, and each queue's client comes from the makers of its server.
 set(missing "")
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   set(minimum 22)
