@@ -1,3 +1,6 @@
+// The node shrinks the reserve file itself, whereas an operator has to remove the ballast file of
+// CockroachDB. An operation gets little more than it needs, because a program that is still writing
+// would take the rest.
 #include "reserve/disk_reserve.h"
 
 #include <algorithm>

@@ -1,5 +1,8 @@
 // Builds and checks a Context. Stores are read again on a timer, because Kafka reloads them only on
 // request, and a certificate that was renewed without that request expires in use.
+//
+// TLS in the kernel would save the copies, but lies below the seam, and needs a module that
+// containers often lack.
 #include "tls/context.h"
 
 #include <fmt/format.h>

@@ -1,6 +1,9 @@
 // A pass runs on the broker's thread, so the simulator runs it too, and it lets requests run
 // between batches. Beside the keys, it holds its buffers, one decompressed batch, and 100 bytes for
 // each producer. A filler never crosses leader epochs.
+//
+// A purge does not wait until all replicas have compacted. That rule would let a dead broker keep
+// tombstones for ever, and would miss a replica that is taken away and returns with its old log.
 #include "broker/log/compaction/compactor.h"
 
 #include <algorithm>

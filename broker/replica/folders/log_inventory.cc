@@ -1,3 +1,5 @@
+// Tombstones of deleted topics in snapshots could not replace the inventory: they would grow
+// without a bound, need a new metadata.version, and not cover moved replicas.
 #include "broker/replica/folders/log_inventory.h"
 
 #include <fmt/format.h>
