@@ -15,7 +15,7 @@
 // two pushes and the checkers run at memory speed. Data that few histories have (groups, keys,
 // producers) is in separate arrays, which are empty if unused. The workload must make values unique
 // per partition, and the checkers verify that.
-// The file format is in docs/checkers/history-format.md (checkers/formats/history_jsonl.h).
+// The file format is in docs/reference/history-format.md (checkers/formats/history_jsonl.h).
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The measures that a [[property]] can bound (docs/testing/properties.md).
+// The measures that a [[property]] can bound (docs/guides/testing/properties.md).
 #pragma once
 
 #include <array>

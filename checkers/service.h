@@ -3,7 +3,7 @@
 //
 // `Verdict` reports whether the guarantees held, and `Impact` how much data was lost. `Service`
 // reports how long clients waited and what they received twice. checkers/log/measure_service.cc
-// computes it for a log, and docs/testing/scenarios.md defines the metrics.
+// computes it for a log, and docs/concepts/verdicts.md defines the metrics.
 #pragma once
 
 #include <cstddef>

@@ -4,7 +4,7 @@
 // The history has each request as it went over the wire, retries included, because a fetch whose
 // response is lost uses up a delivery attempt too. All times come from the one clock of the
 // LogHistory. A `sent` may be too early and an `ended` too late, but never the reverse.
-// The file format is in docs/checkers/share-groups.md.
+// The file format is in docs/reference/history-format.md.
 #pragma once
 
 #include <cstdint>

@@ -6,7 +6,7 @@
 // topology(), deploy() and Deployment::check(). A system that has more to say also derives from
 // some of optional_interfaces.h. The design follows Jepsen's DB, Client and Checker, and
 // FoundationDB's workloads.
-// docs/testing/your-own-system.md is the tutorial.
+// docs/guides/testing/your-own-system.md is the tutorial.
 #pragma once
 
 #include <cstdint>

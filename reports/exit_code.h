@@ -1,5 +1,5 @@
-// The program's exit codes. Each number has the same meaning in all commands. docs/testing/ci.md
-// has the table.
+// The program's exit codes. Each number has the same meaning in all commands.
+// docs/reference/exit-statuses.md has the table.
 #pragma once
 
 namespace faultline {

@@ -1,5 +1,5 @@
 // FaultMatrix says which request of a program has met which fault in a search. The format is in
-// docs/applications/search.md.
+// docs/concepts/app-search.md.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// One finding, as a sentence for people and as JSON for programs. docs/checkers/finding-format.md
+// One finding, as a sentence for people and as JSON for programs. docs/reference/json.md
 // describes the JSON.
 #pragma once
 

@@ -1,5 +1,5 @@
 // Converts `Impact` to and from JSON, for both of nlohmann's JSON types. The format is in
-// docs/testing/reports.md.
+// docs/reference/json.md.
 //
 // The library finds these functions in the namespace of the type.
 #pragma once

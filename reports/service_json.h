@@ -1,5 +1,5 @@
 // Converts Service, Examined and Vacuity to and from JSON, using reports/json_fields.h. The format
-// is in docs/testing/reports.md.
+// is in docs/reference/json.md.
 #pragma once
 
 #include "checkers/examined.h"

@@ -9,7 +9,7 @@
 // A node's code sees nothing but its `Env`. The seed determines everything that happens, so two
 // worlds with equal options and calls have the same hash(). Faults can be injected at any time,
 // even from a node's own code. If such a fault would end that node's process, the fault is deferred
-// until the process's fibers have run. Guide: docs/testing/simulator.md.
+// until the process's fibers have run. Guide: docs/concepts/simulator.md.
 #pragma once
 
 #include <cstdint>

@@ -358,7 +358,8 @@ std::string defect_text(const Defect& defect, const WireTrace& wire, const Proce
   const std::set<std::string>& unreadable = wire.interference.unreadable;
   if (unreadable.empty()) return "the program needs a request that is not supported";
   return fmt::format(
-      "the program talks to {}, which Faultline cannot read. docs/applications/reference.md "
+      "the program talks to {}, which Faultline cannot read. "
+      "docs/guides/applications/input-and-faults.md "
       "lists the protocols that it reads, all without TLS",
       listed({unreadable.begin(), unreadable.end()}));
 }

@@ -1,7 +1,8 @@
 // RecordFollower finds the record whose history explains a wrong output, and asks the table of
 // causes about it (causes.h). Pure.
 //
-// A cause states only steps of that history. docs/applications/causes.md describes it for users.
+// A cause states only steps of that history. docs/guides/applications/causes.md describes it for
+// users.
 #pragma once
 
 #include "app/explain/causes.h"

@@ -4,7 +4,7 @@ namespace faultline::harness {
 
 std::span<const checkers::Rule> program_rules::all() {
   using enum checkers::Severity;
-  constexpr std::string_view source = "docs/applications/reference.md";
+  constexpr std::string_view source = "docs/guides/applications/input-and-faults.md";
   static constexpr checkers::Rule rules[] = {
       {not_run, internal, "program",
        "the program can be started, and does only what can be simulated", source},
@@ -23,7 +23,7 @@ std::span<const checkers::Rule> program_rules::all() {
       {assertion_failed, safety, "program",
        "each assertion that the program makes with the Antithesis SDK holds", source},
       {check_failed, safety, "program", "each check of the test gives no violation",
-       "docs/applications/systems.md"},
+       "docs/guides/applications/systems.md"},
       {from_aborted, safety, "program",
        "the program writes nothing for the records of an aborted transaction", source},
       {rewound, safety, "program",

@@ -1,7 +1,7 @@
 // FailureId says which failure a run has shown. It has no count, time, line or sentence, so other
 // faults and a harmless change of the program give the same one. Pure.
 //
-// The reference is docs/applications/ci.md.
+// The reference is docs/guides/applications/ci.md.
 #pragma once
 
 #include <set>

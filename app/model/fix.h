@@ -1,7 +1,7 @@
 // The known mistakes of applications, and the form of their fixes.
 //
 // A Mistake is the same for all servers. Each server that allows it has a Fix in its own words.
-// docs/applications/mistakes.md explains them.
+// docs/reference/mistakes.md explains them.
 #pragma once
 
 #include <cstdint>

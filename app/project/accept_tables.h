@@ -1,4 +1,4 @@
-// Reads and writes the [[accept]] tables of faultline.toml (docs/applications/ci.md).
+// Reads and writes the [[accept]] tables of faultline.toml (docs/guides/applications/ci.md).
 #pragma once
 
 #include <span>

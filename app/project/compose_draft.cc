@@ -256,7 +256,7 @@ class ComposeDrafter {
       notes.push_back(
           fmt::format("Not started, because Faultline does not know how: {}. If the program "
                       "needs one, add a mock server (http://HOST:PORT) or a FILE.toml that starts "
-                      "it to `with` (docs/applications/dependencies.md).",
+                      "it to `with` (docs/guides/applications/servers.md).",
                       fmt::join(unknown_, ", ")));
     if (!monitoring_.empty())
       notes.push_back(

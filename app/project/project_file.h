@@ -1,6 +1,6 @@
 // Reads faultline.toml, which holds named tests. A key is an option of `faultline app`, so the
 // command's own parser checks the values, and a new option is a key at once. The reference is
-// docs/applications/project.md.
+// docs/reference/project-file.md.
 #pragma once
 
 #include <filesystem>

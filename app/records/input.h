@@ -1,5 +1,5 @@
 // The input of a scenario's applications: generated records, or records from a file.
-// docs/applications/reference.md describes the formats.
+// docs/guides/applications/input-and-faults.md describes the formats.
 //
 // Input for HTTP or for a command is also represented as a Kafka record. Its `topic` field then
 // holds the corresponding entry of `reads`.

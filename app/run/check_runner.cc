@@ -216,8 +216,7 @@ Result<CommandOutput> CheckRunner::execute(Env& env, const Check& check) {
     needs_[check.name].insert(target->nodes().front());
     const std::optional<std::string> query = with_request_ids(check.query.text, trace_);
     if (!query)
-      return CommandOutput{
-          {}, "needs the ids of the requests, and they have none (systems.md, The history)"};
+      return CommandOutput{{}, "needs the ids of the requests, and they have none (systems.md)"};
     CommandOutput rows = TRY(dependencies.run_client(env, *target, target->query, *query));
     if (target->query_header && !rows.lines.empty()) {
       rows.lines.erase(rows.lines.begin());

@@ -1,5 +1,5 @@
 // An Excuse is the reason why a difference from the baseline does not fail a run. Each one is
-// counted in the result, and docs/applications/verdict.md lists them all.
+// counted in the result, and docs/concepts/app-verdict.md lists them all.
 #pragma once
 
 #include <cstdint>

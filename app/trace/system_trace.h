@@ -78,7 +78,7 @@ struct SystemTrace {
   bool has_settled = false;
 };
 
-/// Returns a line of JSON for each request. docs/applications/systems.md has the format.
+/// Returns a line of JSON for each request. docs/guides/applications/systems.md has the format.
 std::string history_lines(const SystemTrace& trace);
 
 /// Replaces {{confirmed}}, {{refused}} and {{open}} by subqueries of SQL with the ids of those
@@ -86,8 +86,8 @@ std::string history_lines(const SystemTrace& trace);
 /// id.
 std::optional<std::string> with_request_ids(std::string query, const SystemTrace& trace);
 
-/// Adds a line of a history that `client` has printed, as in docs/testing/servers.md. Ignores any
-/// other line.
+/// Adds a line of a history that `client` has printed, as in docs/guides/testing/servers.md.
+/// Ignores any other line.
 void add_printed_operation(SystemTrace& trace, const std::string& client, std::string_view line,
                            Time now);
 

@@ -47,7 +47,7 @@ struct ClusterConfig {
   bool auto_create_topics_allowed = true;  // allow.auto.create.topics
   /// Makes the client retry as Kafka's Java client does, even where that reorders or duplicates
   /// records. It has no configuration key, and is set by scenarios that model Kafka's behaviour
-  /// (docs/testing/scenarios.md#whose-behaviour).
+  /// (docs/concepts/fidelity.md#whose-behaviour).
   bool like_java = false;
   /// If set, it is told of the error codes that the client gets, also of those that it retries.
   std::function<void(const ObservedCall&)> observer = {};

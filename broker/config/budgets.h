@@ -1,5 +1,5 @@
 // Derives a broker's memory and descriptor budgets from its settings
-// (docs/broker/resource-limits.md).
+// (docs/guides/servers/limits.md).
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The cluster key of nodes in containers (docs/broker/founding.md).
+// The cluster key of nodes in containers (docs/guides/servers/containers.md).
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
 // Footprint: measures and limits the cluster metadata that clients create
-// (docs/broker/resource-limits.md).
+// (docs/guides/servers/limits.md).
 //
 // Each controller decision is one entry in the quorum's log. When brokers fail, a decision may
 // rewrite each partition once per replica, and cannot be refused. So a new partition is charged for

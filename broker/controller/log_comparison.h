@@ -4,7 +4,7 @@
 //
 // The replicas that lose the comparison truncate their logs to match the winner's log. So the
 // controller waits as long as an acknowledged record may exist only on a replica that has not
-// reported (Alagappan et al., FAST 2018, section 3.4; docs/broker/fault-model.md):
+// reported (Alagappan et al., FAST 2018, section 3.4; docs/concepts/durability.md):
 //
 // - Every member of last_known_elr and every active replica must report.
 // - If a member's log is torn or damaged, the other replicas must report too, unless the members

@@ -1,5 +1,5 @@
-// TransactionCoordinator: this broker's part in transactions. docs/broker/transactions.md describes
-// a transaction from start to end.
+// TransactionCoordinator: this broker's part in transactions. docs/guides/servers/features.md
+// describes a transaction from start to end.
 //
 //   Shards of TransactionMachine   decide, for the partitions of __transaction_state that this
 //                                  broker leads

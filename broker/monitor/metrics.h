@@ -1,5 +1,5 @@
 // The metrics of a broker or controller, read from its state for each scrape.
-// docs/broker/monitoring.md lists them.
+// docs/guides/servers/monitor.md lists them.
 //
 // The metric names follow kafka_exporter and Strimzi's rules for Kafka's metrics. kafka_exporter is
 // one process per cluster, while here every node is scraped. To keep sums over all nodes correct,

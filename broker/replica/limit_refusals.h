@@ -1,5 +1,5 @@
 // LimitRefusals: counts and logs the writes that a broker refuses because one of its limits is
-// full (docs/broker/resource-limits.md).
+// full (docs/guides/servers/limits.md).
 //
 // Clients retry most of these errors silently, so the operator would otherwise see only slow or
 // stuck applications. Quotas and the bounds on the size of one request are not such limits. A full

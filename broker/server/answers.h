@@ -1,6 +1,6 @@
 // Trace events that say what a response confirms or reveals. They are read from the finished
 // response, and not from the code that has made it. The simulator checks each one against the logs
-// at that moment (docs/testing/invariants.md#answers).
+// at that moment (docs/concepts/verdicts.md#answers).
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // run_container() is run_broker() with the rules of --container: nobody formats the data directory
-// or hands out a key (docs/broker/founding.md).
+// or hands out a key (docs/guides/servers/containers.md).
 //
 // A node that is its own only voter cannot know whether brokers will join it. It runs as a cluster
 // of one, with a random key. When another node first reaches its quorum port, it restarts its

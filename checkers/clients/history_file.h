@@ -1,4 +1,4 @@
-// Writes a RunHistory as history.jsonl, and reads it back (docs/checkers/saved-histories.md).
+// Writes a RunHistory as history.jsonl, and reads it back (docs/reference/history-format.md).
 //
 // The first line has the guarantees. A file is untrusted: each mistake in it is an error with its
 // place, and reading it runs none of its commands.

@@ -2,7 +2,7 @@
 //
 // check_history() is the one verdict on clients. `run`, `hunt`, `run --real`, `verify` and `check`
 // call it, and history_file.h saves all of its input. So a saved history gets the findings of its
-// run, in whichever world it was recorded. docs/checkers/saved-histories.md is the reference.
+// run, in whichever world it was recorded. docs/reference/history-format.md is the reference.
 #pragma once
 
 #include <optional>

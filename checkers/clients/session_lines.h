@@ -1,5 +1,5 @@
 // The lines of a history file that belong to ZooKeeper's sessions: requests, responses, watch
-// events, writes under a lock, and the servers' transactions (docs/checkers/saved-histories.md).
+// events, writes under a lock, and the servers' transactions (docs/reference/history-format.md).
 #pragma once
 
 #include <map>

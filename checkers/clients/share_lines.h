@@ -1,4 +1,4 @@
-// The lines of a history file that belong to share groups (docs/checkers/share-groups.md).
+// The lines of a history file that belong to share groups (docs/reference/history-format.md).
 #pragma once
 
 #include <vector>

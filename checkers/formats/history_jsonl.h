@@ -1,5 +1,5 @@
 // Converts a LogHistory to and from text, with one JSON object per line and one event per object.
-// See docs/checkers/history-format.md for the grammar and an example.
+// See docs/reference/history-format.md for the grammar and an example.
 //
 // Input files are untrusted. Every mistake in a file is reported as "file:line:column: what was
 // expected". It never causes a crash, or a history that breaks the guarantees of

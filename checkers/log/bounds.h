@@ -1,5 +1,5 @@
 // Checks a bound on a measure, and takes the samples that a history shows: latencies, throughput
-// and consumer lag (docs/testing/properties.md).
+// and consumer lag (docs/guides/testing/properties.md).
 #pragma once
 
 #include <limits>

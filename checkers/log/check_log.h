@@ -13,7 +13,7 @@
 // - A *delta* is the difference between two indices. A record without an offset uses the first
 //   index of its value.
 //
-// Each anomaly is defined in docs/checkers/history-format.md. Literal implementations of those
+// Each anomaly is defined in docs/reference/history-format.md. Literal implementations of those
 // definitions are in tests/unit/checkers/invariants and tests/unit/checkers/log. The tests compare
 // them with this checker on random histories.
 #pragma once
@@ -88,9 +88,10 @@ struct LinearizabilityRules {
   bool atomic_batches = false;
 };
 
-/// The part of linearizability that a Kafka partition promises (docs/checkers/partitions.md).
-/// It applies to any history, also with transactions, retries and retention. If a partition cannot
-/// be decided, Verdict::linearizability says so, and the outcome stays as the other rules leave it.
+/// The part of linearizability that a Kafka partition promises
+/// (docs/concepts/consistency-models.md#kafka-partitions). It applies to any history, also with
+/// transactions, retries and retention. If a partition cannot be decided, Verdict::linearizability
+/// says so, and the outcome stays as the other rules leave it.
 struct RealTimeRules {
   /// The partitions whose settings allow committed records to vanish. Reads prove nothing there, so
   /// only the order of the acknowledged appends is checked.

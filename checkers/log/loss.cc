@@ -5,7 +5,7 @@
 // had to return it and did not, or if other records have taken its place. The rules check only what
 // was promised, so this file also reports the loss of records sent with acks=1 or acks=0. That
 // retention, DeleteRecords or compaction may have removed a record is never counted as a loss.
-// Definitions: docs/checkers/history-format.md.
+// Definitions: docs/reference/history-format.md.
 #include <algorithm>
 #include <map>
 

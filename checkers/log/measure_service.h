@@ -1,5 +1,5 @@
 // Computes a log's `Service` metrics, such as outages and latencies, from its history. For
-// definitions, see docs/testing/scenarios.md.
+// definitions, see docs/concepts/verdicts.md.
 #pragma once
 
 #include "checkers/history.h"

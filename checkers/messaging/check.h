@@ -1,4 +1,5 @@
-// The checkers of Jepsen's and Maelstrom's workloads for messaging (docs/checkers/messaging.md).
+// The checkers of Jepsen's and Maelstrom's workloads for messaging
+// (docs/concepts/consistency-models.md#queues-sets-and-counters).
 //
 // These checkers count values instead of searching for a valid order. So their running time is
 // proportional to the history, and they accept systems that reorder, repeat or lag. Each object is

@@ -1,8 +1,8 @@
 // The checker for share groups (KIP-932): no record is lost, none comes again after it was
 // accepted, two members never hold one under one leader, and delivery counts keep their limit.
 //
-// It is a pure function of the history. docs/checkers/share-groups.md defines each rule, and lists
-// the legal behaviour that looks like a violation.
+// It is a pure function of the history. docs/reference/history-format.md defines each rule, and
+// lists the legal behaviour that looks like a violation.
 #pragma once
 
 #include <vector>

@@ -105,7 +105,7 @@ void add_health(CLI::App& app, HealthOptions& options, Command& command) {
                 "Exit with 1 also if there is only advice on risky settings");
   add_output_options(*sub, options.json, options.ci);
   sub->footer(
-      "It only reads, and works with Apache Kafka too. Guide: docs/broker/monitoring.md\n"
+      "It only reads, and works with Apache Kafka too. Guide: docs/guides/servers/monitor.md\n"
       "Exit status: 0 healthy, 1 there are problems, 2 bad usage, 5 internal error, 6 no broker "
       "reached, 130 interrupted.");
   sub->callback([&] { command = [&] { return check_health(options); }; });

@@ -1,5 +1,6 @@
 // `faultline assess`: can a Kafka with these settings lose records, how long is it down, and what
-// should be changed? harness/systems/kafka/assess does the work. Guide: docs/testing/assess.md.
+// should be changed? harness/systems/kafka/assess does the work. Guide:
+// docs/guides/testing/assess.md.
 #pragma once
 
 #include <cstdint>

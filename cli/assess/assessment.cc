@@ -161,7 +161,7 @@ std::string Assessment::comparison_note() const {
     return "not compared with real Apache Kafka: the simulated producer has librdkafka's defaults, "
            "but retries as Java's does";
   return "not compared with real Apache Kafka; the other rows were, at its default timeouts "
-         "(docs/testing/fidelity.md)";
+         "(docs/concepts/fidelity.md)";
 }
 
 std::string Assessment::result_of(const Requirement& requirement) const {

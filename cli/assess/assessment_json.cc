@@ -1,4 +1,4 @@
-// Writes an assessment as JSON. The format is described in docs/testing/assess.md.
+// Writes an assessment as JSON. The format is described in docs/reference/json.md.
 #include <nlohmann/json.hpp>
 
 #include <algorithm>

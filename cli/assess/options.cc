@@ -89,7 +89,8 @@ void add_assess_command(CLI::App& app, CommandLine& line) {
   sub->footer(
       "Example: faultline assess --broker compose.yaml --config application.yml "
       "--replication-factor 3\n"
-      "Every file is optional. A running cluster is only read. Guide: docs/testing/assess.md\n"
+      "Every file is optional. A running cluster is only read. Guide: "
+      "docs/guides/testing/assess.md\n"
       "Exit status: 0 done, 1 a guarantee is not met, 2 bad usage, or a file that cannot be read, "
       "5 internal error,\n"
       "6 a run gave no result, a guarantee was not tested, or no broker was reached, 130 "

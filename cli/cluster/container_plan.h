@@ -1,5 +1,5 @@
 // `faultline cluster up --container` makes several brokers from the settings that a container has
-// for one (docs/broker/containers.md). Each broker gets a copy of each listener.
+// for one (docs/guides/servers/containers.md). Each broker gets a copy of each listener.
 //
 // Broker 1 keeps the listener's addresses, and the others take the next free ports. If a listener
 // advertises another port than it binds, the engine maps that port, and the container cannot learn

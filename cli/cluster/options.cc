@@ -67,8 +67,9 @@ void add_cluster_commands(CLI::App& app, CommandLine& line) {
                  "The first node's port; further nodes count up. Default: any free ports")
       ->type_name("P");
   add_set_option(*up, options.settings, "Apply this setting to every node that supports it");
-  up->add_flag("--secure", options.secure,
-               "TLS on every port, logins and ACLs; makes certificates and an administrator")
+  up->add_flag(
+        "--secure", options.secure,
+        "TLS for clients and nodes, logins and ACLs; makes certificates and an administrator")
       ->excludes("--zookeeper");
   up->add_flag("--metrics", options.metrics,
                "Serve metrics in a secure cluster too. They name its topics, and need no login");

@@ -1,4 +1,4 @@
-// Implements the --junit and --github options. See docs/testing/ci.md.
+// Implements the --junit and --github options. See docs/guides/testing/ci.md.
 #pragma once
 
 #include <span>

@@ -119,7 +119,7 @@ CLI::Option* add_set_option(CLI::App& sub, std::vector<std::string>& settings,
 
 void add_output_options(CLI::App& sub, bool& json, CiOptions& ci) {
   sub.add_flag("--json", json, "Print the result as JSON");
-  sub.add_option("--junit", ci.junit, "Write the verdicts as JUnit XML (docs/testing/ci.md)")
+  sub.add_option("--junit", ci.junit, "Write the verdicts as JUnit XML (docs/guides/testing/ci.md)")
       ->type_name("FILE");
   sub.add_flag("--github,!--no-github", ci.github, "Print annotations for GitHub Actions on stderr")
       ->envname("GITHUB_ACTIONS");

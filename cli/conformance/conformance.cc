@@ -77,7 +77,7 @@ Result<harness::Scenario> scenario_of(const ConformanceOptions& options) {
       TRY(load_scenario(program, options.file, options.settings, options.allows_commands));
   if (!has_program_brokers(stated))
     return Error(Errc::invalid_argument,
-                 options.file + ": expected a [cluster.program] (docs/testing/brokers.md)");
+                 options.file + ": expected a [cluster.program] (docs/guides/testing/brokers.md)");
 
   harness::Scenario scenario(harness::kafka_system());
   harness::KafkaSpec& spec = spec_of(scenario);

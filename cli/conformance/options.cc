@@ -13,8 +13,9 @@ void add_conformance_command(CLI::App& app, CommandLine& line) {
   options.program = line.program;
   CLI::App* sub = app.add_subcommand(
       "conformance", "Does your broker answer as Kafka does? Print a table of protocol tests");
-  sub->add_option("FILE", options.file,
-                  "A file whose [cluster.program] starts the broker (docs/testing/brokers.md)")
+  sub->add_option(
+         "FILE", options.file,
+         "A file whose [cluster.program] starts the broker (docs/guides/testing/brokers.md)")
       ->required();
   sub->add_option("--only", options.only,
                   "Run only this script or test, such as topics or test_offsets. Can be repeated")

@@ -23,7 +23,7 @@ Result<std::size_t> read_chunk(std::FILE* file, std::span<char> span) {
 Error unsupported(const formats::TextInput& input, const formats::Guess& guess) {
   return input.error(
       0, fmt::format("this {} the workload {} ({}), which is not supported; "
-                     "docs/checkers/histories.md lists those that are",
+                     "docs/guides/histories/README.md lists those that are",
                      guess.tentative ? "looks like" : "is", guess.unsupported, guess.reason));
 }
 

@@ -104,7 +104,7 @@ void add_check(CLI::App& app, CheckOptions& options, Command& command) {
       "  faultline check --model kv operations.jsonl         Porcupine's operations\n"
       "  faultline check --log --require faults=3 --dot finding.dot history.jsonl\n"
       "Exit status: 0 valid, 1 invalid, 2 bad usage or input, 5 internal error, 6 unknown. "
-      "docs/checkers/histories.md has more.");
+      "docs/guides/histories/README.md has more.");
   sub->callback([&] { command = [&] { return check(options); }; });
 }
 
@@ -130,7 +130,8 @@ void add_convert(CLI::App& app, ConvertOptions& options, Command& command) {
 
   sub->footer(
       "  faultline convert --to edn --out history.edn history.jsonl\n"
-      "What each format cannot express: docs/checkers/histories.md. Exit status: 0 written, 2 bad "
+      "What each format cannot express: docs/guides/histories/README.md. Exit status: 0 written, 2 "
+      "bad "
       "usage or input.");
   sub->callback([&] { command = [&] { return convert(options); }; });
 }

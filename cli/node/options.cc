@@ -52,7 +52,7 @@ void add_broker(CLI::App& app, BrokerOptions& options, Command& command) {
 
   sub->footer(
       "Prints a line when it is ready. By default it is a single-node cluster; "
-      "docs/broker/operating.md has the settings of larger "
+      "docs/guides/servers/operate.md has the settings of larger "
       "ones.\n"
       "Exit status: 0 asked to stop, 2 bad usage, or its port or data directory is in use, 5 its "
       "disk failed or internal error.");
@@ -116,7 +116,7 @@ void add_salvage(CLI::App& app, SalvageOptions& options, Command& command) {
   sub->add_flag("--json", options.json, "Print the result as JSON");
   sub->footer(
       "A broker repairs a log by itself if another replica has the records. Guide: "
-      "docs/broker/fault-model.md\n"
+      "docs/guides/servers/recover.md\n"
       "Exit status: 0 nothing is damaged, or it was given up, 1 damage is listed, 2 bad usage, 5 "
       "the disk failed.");
   sub->callback([&] { command = [&] { return salvage(options); }; });
@@ -130,7 +130,7 @@ void add_stray(CLI::App& app, StrayOptions& options, Command& command) {
   stray_app->footer(
       "A broker erases no log that it was not told to erase. It renames such a log to "
       "stray~NAME~NUMBER, and leaves it to you. The broker may keep running. Guide: "
-      "docs/broker/stray-logs.md");
+      "docs/guides/servers/recover.md");
   const auto add = [&](Action action, const char* name, const char* what) {
     CLI::App* sub = stray_app->add_subcommand(name, what);
     add_data(*sub, options.data, "The data directories to look in")->required();
@@ -168,7 +168,7 @@ void add_recover(CLI::App& app, RecoverOptions& options, Command& command) {
                 "Do not ask; without a terminal, nothing is changed unless this is given");
   sub->add_flag("--json", options.json, "Print the result as JSON");
   sub->footer(
-      "It says what may be lost, and asks. Guide: docs/broker/histories.md\n"
+      "It says what may be lost, and asks. Guide: docs/guides/servers/recover.md\n"
       "Exit status: 0 recovered, 1 not confirmed, 2 bad usage, 5 the disk failed or the log is "
       "damaged.");
   sub->callback([&] { command = [&] { return recover(options); }; });

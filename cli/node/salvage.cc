@@ -95,7 +95,7 @@ void print_copies(const std::string& data, const std::string& log) {
   fmt::print(
       "  Several folders have this log's name: {}.\n"
       "  If another one is intact, move the damaged one away instead: see "
-      "docs/broker/stray-logs.md.\n",
+      "docs/guides/servers/recover.md.\n",
       fmt::join(folders, ", "));
 }
 

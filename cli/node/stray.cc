@@ -110,7 +110,8 @@ Result<> list_strays(Env& env, const StrayOptions& options, const std::vector<Fo
   } else {
     table.print();
     fmt::print(
-        "\nBefore you run `faultline stray remove`, see in docs/broker/stray-logs.md how to get "
+        "\nBefore you run `faultline stray remove`, see in docs/guides/servers/recover.md how to "
+        "get "
         "the "
         "records back.\nTo read one:\nfaultline stray print --data {} {}\n",
         shell_word(options.data), shell_word(strays.back().whole_path()));

@@ -1,6 +1,6 @@
 // The reference for the settings of brokers, topics and groups. It is generated from the tables
 // that also parse the settings, so its defaults and ranges always match the broker's.
-// docs/broker/settings.md is its output, and a test compares the two.
+// docs/reference/generated/settings.md is its output, and a test compares the two.
 #pragma once
 
 #include <string>

@@ -2,8 +2,8 @@
 // Faultline prints that program's command and starts it only with the user's consent. Such a
 // program never runs without isolation.
 //
-// A scenario file by itself is the user's own script, and needs no consent. docs/testing/reports.md
-// has the rule for users.
+// A scenario file by itself is the user's own script, and needs no consent.
+// docs/guides/testing/reports.md has the rule for users.
 #pragma once
 
 #include <string>

@@ -92,7 +92,7 @@ Result<const harness::System*> hunted_system(const HuntOptions& options) {
 Result<std::vector<harness::Scenario>> chosen_profiles(std::span<harness::Scenario> built_in,
                                                        const std::vector<std::string>& focus) {
   constexpr std::string_view fix =
-      "`./dev hunt --focus clients` installs the client libraries (docs/testing/hunting.md)";
+      "`./dev hunt --focus clients` installs the client libraries (docs/guides/testing/hunting.md)";
   std::vector<harness::Scenario> chosen;
   std::set<std::string> missing;
   std::size_t left_out = 0;

@@ -36,9 +36,9 @@ void add_changes(CLI::App& sub, const TestProgram& program, std::vector<std::str
         ->trigger_on_parse()
         ->type_name("NAME")
         ->group(heading);
-    sub.add_option(
-           "--cluster", cluster,
-           "Test the broker of this file's [cluster.program] instead (docs/testing/brokers.md)")
+    sub.add_option("--cluster", cluster,
+                   "Test the broker of this file's [cluster.program] instead "
+                   "(docs/guides/testing/brokers.md)")
         ->type_name("FILE")
         ->group(heading);
   }
@@ -68,9 +68,10 @@ void add_failure(CLI::App& sub, FailureArgument& failure,
 void add_run(CLI::App& app, RunOptions& options, Command& command) {
   CLI::App* sub = app.add_subcommand(
       "run", "Run scenarios in the simulator or on real processes, and check the results");
-  sub->add_option("SCENARIO", options.scenarios,
-                  "A file (docs/testing/scenarios.md), a built-in name, a folder of scenarios, or "
-                  "a report.html to replay");
+  sub->add_option(
+      "SCENARIO", options.scenarios,
+      "A file (docs/guides/testing/scenarios.md), a built-in name, a folder of scenarios, or "
+      "a report.html to replay");
   sub->add_flag("--list", options.list, "Print the names of the built-in scenarios")
       ->excludes("SCENARIO");
   sub->add_flag("--check-only", options.check_only, "Validate the scenario without running it");
@@ -193,7 +194,8 @@ void add_why(CLI::App& app, WhyOptions& options, Command& command) {
 
   set_heading(*sub, "Search", {"--rule", "--budget", "--branches", "--no-shrink", "--jobs"});
   sub->footer(
-      "Ctrl-C ends the experiments, and prints the results so far. Guide: docs/testing/why.md\n"
+      "Ctrl-C ends the experiments, and prints the results so far. Guide: "
+      "docs/guides/testing/causes.md\n"
       "Exit status: 0 explained, 1 the seed does not fail, or not by that rule, 2 bad usage or "
       "file,\n"
       "5 internal error, or an output that was not written, 130 interrupted.");
@@ -215,7 +217,7 @@ void add_report(CLI::App& app, ReportOptions& options, Command& command) {
   sub->footer(
       "Exit status: 0 written, whatever the verdict, 2 bad usage or file, 5 internal error, or the "
       "output was not written.\n"
-      "Guide: docs/testing/reports.md");
+      "Guide: docs/guides/testing/reports.md");
   sub->callback([&] { command = [&] { return report(options); }; });
 }
 

@@ -1,5 +1,5 @@
 // `faultline why`: shrinks a failure, runs experiments on it, and reports the chain of events that
-// led to it (docs/testing/why.md).
+// led to it (docs/guides/testing/causes.md).
 #pragma once
 
 #include <cstdint>

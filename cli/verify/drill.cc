@@ -103,7 +103,7 @@ class DrillRunner {
     if (!lacks_right) return "";
     return fmt::format(
         "; the user needs rights on names that begin with '{}' (--prefix; "
-        "docs/broker/verify.md#rights)",
+        "docs/guides/servers/verify.md#rights)",
         options_.prefix);
   }
 

@@ -116,7 +116,7 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
       "./rolling-restart.sh\n"
       "It only uses topics and groups that it makes, and removes them. Ctrl-C ends the load, and "
       "the verdict follows.\n"
-      "Guide: docs/broker/verify.md\n"
+      "Guide: docs/guides/servers/verify.md\n"
       "Exit status: 0 valid, 1 invalid, 2 bad usage, 5 internal error, 6 unknown (the load could "
       "not start, the command failed or had no effect,\n"
       "or the final read did), 130 interrupted before the load began or the command ended, and "

@@ -1,5 +1,5 @@
 // `faultline verify`: puts a load on a running cluster while an operator or a command acts on the
-// cluster, and checks what the clients saw. Guide: docs/broker/verify.md.
+// cluster, and checks what the clients saw. Guide: docs/guides/servers/verify.md.
 #pragma once
 
 #include <cstddef>

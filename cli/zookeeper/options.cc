@@ -33,7 +33,7 @@ void add_zookeeper(CLI::App& app, CommandLine& line) {
   sub->add_option("--log-format", options.log_format, "text, or json: an object on each line")
       ->capture_default_str();
   sub->footer(
-      "Prints a line when it is ready. Guide: docs/zookeeper/tutorial.md\n"
+      "Prints a line when it is ready. Guide: docs/tutorials/run-zookeeper.md\n"
       "Exit status: 0 asked to stop, 2 bad usage, or its port or data directory is in use, 5 its "
       "disk failed or internal error.");
 

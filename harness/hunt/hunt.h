@@ -1,6 +1,6 @@
 // A hunt samples scenarios from its profiles, and keeps and mutates the scenarios that reach new
 // states. It forks running worlds at those states, and groups failures by cause.
-// docs/testing/hunting.md is the guide.
+// docs/guides/testing/hunting.md is the guide.
 //
 // A hunt runs in rounds, and processes the results in the order in which the runs were planned. So
 // the same options, corpus and build give the same runs, and the clock decides only how many. No

@@ -1,6 +1,6 @@
 // The strategies by which a hunt chooses its next run. The functions are pure. Each result is an
 // ordinary sampled scenario, which `faultline run` can repeat and `faultline shrink` can reduce.
-// docs/testing/hunting.md compares the strategies.
+// docs/guides/testing/hunting.md compares the strategies.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // Program represents a scenario's [[program]] table. It describes a server, a client that prints
 // its history, or an application with its inputs, outputs and guarantees. The references are
-// docs/testing/servers.md and docs/applications/reference.md.
+// docs/guides/testing/servers.md and docs/guides/applications/input-and-faults.md.
 #pragma once
 
 #include <map>

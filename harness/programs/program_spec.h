@@ -1,6 +1,6 @@
 // ProgramSpec describes an unmodified program that runs on one or more nodes of a scenario. Every
 // system whose servers can be third-party binaries has these keys. The reference is
-// docs/testing/servers.md.
+// docs/guides/testing/servers.md.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // The keys that make a test one of a whole system: its clients and its checks. One application of
-// a scenario has them. The reference is docs/applications/systems.md.
+// a scenario has them. The reference is docs/guides/applications/systems.md.
 #pragma once
 
 #include <optional>

@@ -24,7 +24,7 @@ constexpr std::string_view misuse = "misuse";
 
 constexpr checkers::Rule predicate_rule{harness::failure::predicate, checkers::Severity::safety,
                                         "property", "the predicate of the test is true",
-                                        "docs/testing/properties.md"};
+                                        "docs/guides/testing/properties.md"};
 
 CheckResult cannot_check(const std::string& why) {
   return {.text = "the property cannot be checked: " + why};

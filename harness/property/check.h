@@ -5,8 +5,9 @@
 //                          [](const sim::Options& options, Faults& faults) { ... }));
 //
 // It is an adapter for a test framework: the predicate becomes a System (harness/system.h), and the
-// harness does the rest. The result converts to bool and prints itself. docs/testing/properties.md
-// is the guide. Properties of a Kafka cluster are in harness/systems/broker/property/check.h.
+// harness does the rest. The result converts to bool and prints itself.
+// docs/guides/testing/your-own-system.md is the guide. Properties of a Kafka cluster are in
+// harness/systems/broker/property/check.h.
 #pragma once
 
 #include <functional>
@@ -38,7 +39,7 @@ struct PredicateResult {
   std::string variant;
 };
 
-/// A scenario, either parsed or as text (docs/testing/scenarios.md).
+/// A scenario, either parsed or as text (docs/guides/testing/scenarios.md).
 using Given = std::variant<std::string_view, harness::Scenario>;
 
 struct CheckOptions {

@@ -1,5 +1,5 @@
 // The artifact of a failing run is one folder with everything needed to view, repeat and change the
-// run. docs/testing/reports.md lists the files.
+// run. docs/guides/testing/reports.md lists the files.
 #pragma once
 
 #include <filesystem>

@@ -1,5 +1,5 @@
 // Runs the commands of a history's properties. Each gets history.jsonl on its stdin, and prints a
-// line for each violation (docs/testing/properties.md).
+// line for each violation (docs/guides/testing/properties.md).
 #pragma once
 
 #include "checkers/clients/run_history.h"

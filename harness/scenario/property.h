@@ -1,4 +1,4 @@
-// A [[property]] of a scenario, for any system (docs/testing/properties.md).
+// A [[property]] of a scenario, for any system (docs/guides/testing/properties.md).
 #pragma once
 
 #include <optional>

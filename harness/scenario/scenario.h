@@ -3,8 +3,9 @@
 //
 // A run is a pure function of a scenario and a seed. What may differ from seed to seed is written
 // as a Range, a list of choices, or a family of sampled faults. sampling.h turns these into the
-// explicit faults and values of one seed, which again form a scenario. docs/testing/scenarios.md is
-// the reference. scenario.cc defines the keys under which the members are read and written.
+// explicit faults and values of one seed, which again form a scenario.
+// docs/guides/testing/scenarios.md is the reference. scenario.cc defines the keys under which the
+// members are read and written.
 #pragma once
 
 #include <cstdint>
@@ -146,7 +147,7 @@ struct Chaos {
 
 /// Divides the workload into episodes, for servers whose start is expensive. Each has one or two
 /// faults of the families of [chaos], and ends with their healing and a check. The workload ends
-/// with the first episode that fails its check. docs/testing/hunting.md#episodes is the guide.
+/// with the first episode that fails its check. docs/guides/testing/hunting.md is the guide.
 struct Episodes {
   /// The longest time from the start of an episode to its healing, or 0 for no episodes.
   Duration length{};

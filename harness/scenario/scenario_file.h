@@ -1,4 +1,5 @@
-// Reads, checks and writes scenario files. The format is described in docs/testing/scenarios.md.
+// Reads, checks and writes scenario files. The format is described in
+// docs/guides/testing/scenarios.md.
 #pragma once
 
 #include <cstdint>

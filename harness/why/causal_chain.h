@@ -1,7 +1,7 @@
 // The causal chain consists of about a dozen events of a run that lead to one violation.
 //
 // The chain depends only on the typed fields of the events, so it works for any system.
-// docs/testing/why.md describes the rules.
+// docs/guides/testing/causes.md describes the rules.
 #pragma once
 
 #include <optional>

@@ -1,6 +1,6 @@
 // The experiments that explain one failing run: which parts of its scenario the failure needs, and
-// when the failure was decided. docs/testing/why.md describes the method. All runs use separate
-// processes.
+// when the failure was decided. docs/guides/testing/causes.md describes the method. All runs use
+// separate processes.
 #pragma once
 
 #include <cstdint>

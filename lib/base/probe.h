@@ -3,7 +3,7 @@
 // assertions of Antithesis.
 //
 // A hunt (an automated search for failures) steers towards probes and lists those that it never
-// reached. A fault can wait for a probe (`when` in docs/testing/scenarios.md). The listener is
+// reached. A fault can wait for a probe (`when` in docs/guides/testing/faults.md). The listener is
 // thread-local, because pure state machines have no `Env`. A probe returns nothing to its caller.
 // Outside a simulated run there is no listener.
 //

@@ -7,7 +7,7 @@
 //       {.name = "my log", .verdict = "failed", .headline = "7 is lost"}, capture.take());
 //
 // The simulator carries streams of bytes. A decoder tells where a message ends and what it says.
-// Guide: docs/testing/reports.md.
+// Guide: docs/guides/testing/reports.md.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 // Verdicts for continuous integration: JUnit's XML, which most CI systems display, and GitHub's
-// annotations. Guide: docs/testing/ci.md.
+// annotations. Guide: docs/guides/testing/ci.md.
 //
 // Sources: the JUnit XML that Ant and Maven Surefire write; GitHub, "Workflow commands for GitHub
 // Actions".

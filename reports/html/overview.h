@@ -1,5 +1,5 @@
 // Overview: what index.html says about one campaign or hunt, above the reports of its failures.
-// Guide: docs/testing/reports.md.
+// Guide: docs/guides/testing/reports.md.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // Generates report.html and index.html. Each is a single file that needs no network. All text and
 // one picture are plain HTML, because mail previews run no scripts. The script (web/) adds the
-// diagram, the logs and the plots. See docs/testing/reports.md.
+// diagram, the logs and the plots. See docs/guides/testing/reports.md.
 #pragma once
 
 #include <span>

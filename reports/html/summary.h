@@ -1,6 +1,6 @@
 // Summary: all the text of a report. It is saved as report.json and embedded in report.html, so
 // that a different build can convert, index and rerun the report. The text and JUnit outputs are
-// derived from it. The format is in docs/testing/reports.md.
+// derived from it. The format is in docs/reference/json.md.
 #pragma once
 
 #include <cstdint>

@@ -8,7 +8,7 @@
 // world's own nodes, such as the clients of a scenario, connect to the server's node directly.
 //
 // One thing differs from a real partition: connect() succeeds, because the proxy accepts. After
-// that, nothing passes. docs/testing/real-runs.md has the alternatives.
+// that, nothing passes. docs/guides/testing/real-runs.md has the alternatives.
 #pragma once
 
 #include <sys/types.h>

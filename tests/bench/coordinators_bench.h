@@ -1,5 +1,5 @@
 // `./dev bench coordinators` measures groups, offsets, transactions and compaction.
-// docs/broker/benchmarks.md describes the methods.
+// docs/benchmarks.md describes the methods.
 #pragma once
 
 #include <functional>

@@ -53,7 +53,7 @@ static_assert(requires {
   &harness::Targeting::request_names;
 });
 
-// docs/testing/simulator.md
+// docs/concepts/simulator.md
 bool simulator() {
   sim::World world({.seed = 7, .trace_keep = sim::TraceKeep::all});
   const sim::NodeId server =
@@ -66,12 +66,12 @@ bool simulator() {
   return world.faults().count_of(sim::FaultKind::torn_page) > 0;
 }
 
-// docs/testing/reports.md
+// docs/guides/testing/reports.md
 std::optional<reports::Decoded> decode_line(const sim::Flow&, Bytes pending) {
   return reports::Decoded{pending.size(), {.kind = "Line", .text = std::string(as_text(pending))}};
 }
 
-// docs/testing/properties.md
+// docs/guides/testing/properties.md
 bool properties(const char* scenario) {
   const auto of_own_system = [](const sim::Options& options, property::Faults& faults) {
     sim::World world(options);
@@ -87,7 +87,7 @@ bool properties(const char* scenario) {
                                   {.out = "report", .decoder = decode_line});
 }
 
-// docs/testing/your-own-system.md and why.md
+// docs/guides/testing/your-own-system.md and why.md
 void own_system(harness::Run& run) {
   run.events.add("key.applied", "applied k=v", {{"key", "k"}});
   const auto world = RealWorld::open({.data_directory = "arbiter-data"});

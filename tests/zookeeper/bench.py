@@ -1,5 +1,5 @@
 """Measures three servers of Faultline, and then three of Apache ZooKeeper, under the same loads.
-docs/zookeeper/benchmarks.md describes the method.
+docs/benchmarks.md#zookeeper describes the method.
 
 The three servers share one file system, so one slow fdatasync delays all of them. A disk for each
 server has not been measured.

@@ -1,5 +1,5 @@
-// The numeric codes of ZooKeeper's wire protocol, as of version 3.9. docs/zookeeper/reference.md
-// lists what each operation does.
+// The numeric codes of ZooKeeper's wire protocol, as of version 3.9.
+// docs/guides/servers/zookeeper.md lists what each operation does.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// The settings of a server, under the keys of ZooKeeper's zoo.cfg. docs/zookeeper/reference.md
-// lists them.
+// The settings of a server, under the keys of ZooKeeper's zoo.cfg.
+// docs/reference/generated/settings.md lists them.
 #pragma once
 
 #include <array>

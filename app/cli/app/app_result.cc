@@ -96,7 +96,7 @@ std::string warnings_text(const KindResult& kind, const AppResult& result) {
 
 std::string result_of_kind(const KindResult& kind, const AppResult& result) {
   if (!kind.is_planned && (kind.name == "bad-record" || kind.name == "repeat"))
-    return "skipped: no record can be added to this input (reference.md, Bad records)";
+    return "skipped: no record can be added to this input (input-and-faults.md)";
   if (!kind.is_planned)
     return "skipped: the application sent no request that this fault applies to";
   if (kind.runs == 0 && kind.missed > 0) return "not reached";
@@ -261,7 +261,7 @@ std::vector<reports::Row> conditions_of(const AppResult& result) {
     items.push_back(
         {"excused",
          fmt::format(
-             "allowed differences from the baseline, in records over all runs: {} (verdict.md)",
+             "allowed differences from the baseline, in records over all runs: {} (app-verdict.md)",
              fmt::join(excuses, ", "))});
   if (search.has_outlasting_retries)
     items.push_back(
@@ -355,7 +355,7 @@ void print_repetition(std::FILE* to, const AppResult& result) {
   } else if (result.search.is_deterministic == false) {
     fmt::print(to,
                "\nA run was not deterministic: the program has an input that Faultline does not "
-               "control (docs/applications/reference.md).\n");
+               "control (docs/guides/applications/input-and-faults.md).\n");
     if (!result.search.difference.empty())
       fmt::print(to, "Faultline has compared its system calls: {}\n", result.search.difference);
   }

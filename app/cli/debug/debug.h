@@ -1,5 +1,5 @@
 // `faultline debug` replays the failure of an application, and stops it where the user wants to
-// look. docs/applications/debugging.md is the tutorial.
+// look. docs/guides/applications/debugging.md is the tutorial.
 #pragma once
 
 #include <cstdint>

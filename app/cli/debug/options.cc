@@ -37,7 +37,7 @@ void add_debug_command(CLI::App& app, CommandLine& line,
                 "Run the commands stored in a report without asking");
 
   sub->footer("Commands at the prompt:\n" + std::string(debug_commands_help) +
-              "Guide: docs/applications/debugging.md\n"
+              "Guide: docs/guides/applications/debugging.md\n"
               "Exit status: 0 the session has ended, 1 the failure does not occur, 2 bad usage or "
               "file, 5 internal error.");
   sub->callback([&] { line.command = [&] { return debug(options); }; });

@@ -103,7 +103,7 @@ void add_examples(harness::Draft& draft) {
          {(table != outputs.end() ? table->value : "postgres:select id from orders") +
               " where status = 'PENDING'",
           "An example of an invariant. Each row of SERVER:QUERY, or line of sh:COMMAND, is a "
-          "violation (docs/applications/systems.md).",
+          "violation (docs/guides/applications/systems.md).",
           false}});
   }
   if (draft.lists["reads"].empty() && draft.active("writes").empty())

@@ -74,7 +74,7 @@ void add_init_command(CLI::App& app, CommandLine& line) {
       "Example: faultline init -- java -jar billing.jar\n"
       "Your application runs a few times in the simulator. No image is pulled or "
       "run.\n"
-      "Guide: docs/applications/quick-start.md.\n"
+      "Guide: docs/tutorials/quick-start.md.\n"
       "Exit status: 0 the test is complete (or --no-watch), 6 the file lacks something,\n"
       "2 bad usage, a bad Compose file, or the file exists, 130 interrupted.");
   sub->callback([&] { line.command = [&] { return init_project(options); }; });

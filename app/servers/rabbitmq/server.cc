@@ -1,4 +1,4 @@
-// What Faultline knows of RabbitMQ. docs/applications/mistakes.md explains its mistakes.
+// What Faultline knows of RabbitMQ. docs/reference/mistakes.md explains its mistakes.
 
 #include <re2/re2.h>
 #include "app/queues/queue_log.h"

@@ -1,4 +1,4 @@
-// What Faultline knows of Redis. docs/applications/mistakes.md explains its mistakes.
+// What Faultline knows of Redis. docs/reference/mistakes.md explains its mistakes.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

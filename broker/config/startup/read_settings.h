@@ -1,5 +1,5 @@
 // Makes the configuration of a node from its file, its variables and its command line, of which
-// the later ones win. docs/broker/container-settings.md has the rules for users.
+// the later ones win. docs/guides/servers/containers.md has the rules for users.
 #pragma once
 
 #include <string>

@@ -1,6 +1,6 @@
 // GroupMachine: the state machine of the group coordinator for one partition of __consumer_offsets.
 // It does no I/O. It corresponds to Kafka's GroupMetadataManager and OffsetMetadataManager
-// together. docs/broker/groups.md has the rules.
+// together. docs/guides/servers/features.md has the rules.
 //
 // A request touches only its own group. While loading, the machine collects the last record of each
 // key and builds the groups at the end. The result is therefore the same whether or not compaction

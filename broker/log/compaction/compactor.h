@@ -4,7 +4,7 @@
 // A pass reads the closed, stable segments twice, as a consumer would. The first read finds the
 // newest offset of each key, and the second copies the records to keep. New segments are installed
 // oldest first, and the pass ends at its first failure. So a tombstone or a marker is never removed
-// while an older segment has a record that depends on it. See docs/broker/compaction.md.
+// while an older segment has a record that depends on it. See docs/guides/servers/features.md.
 #pragma once
 
 #include <cstdint>

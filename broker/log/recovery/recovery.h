@@ -17,7 +17,7 @@
 // acknowledged records; damaged_log.h repairs it. Otherwise the batch is considered *torn*, and the
 // log is truncated there. Damage can look like a torn write, so the truncation is recorded on the
 // disk. The replica does not lead until the other replicas have been consulted
-// (docs/broker/fault-model.md; Alagappan et al., FAST 2018, section 3.3). Segments after a gap
+// (docs/concepts/durability.md; Alagappan et al., FAST 2018, section 3.3). Segments after a gap
 // without any torn bytes are set aside, because an operator may have removed the file between.
 //
 // Before the log is served, recovery rewrites and syncs the valid batches above the recovery point.

@@ -39,7 +39,7 @@ constexpr std::string_view missing_log_reason =
 constexpr std::string_view missing_log_fix =
     "if a directory was left out of log.dirs or is not mounted, put it back and restart the "
     "broker; otherwise start the other replicas; if none has the records, see 'When an operator "
-    "is needed' in docs/broker/fault-model.md";
+    "is needed' in docs/concepts/durability.md";
 
 constexpr Duration restore_pause = 1s;
 // Each attempt reads a whole segment. While a log waits to be restored, these reads take at most a

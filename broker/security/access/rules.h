@@ -2,7 +2,8 @@
 // rule (screening.h).
 //
 // Rights are checked before existence, so a refusal does not tell whether a resource exists. The
-// rules are those of Kafka's KafkaApis and ControllerApis; docs/broker/acls.md has them as a table.
+// rules are those of Kafka's KafkaApis and ControllerApis; docs/guides/servers/security.md has them
+// as a table.
 #pragma once
 
 #include "broker/protocol/messages.h"

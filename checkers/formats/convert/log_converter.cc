@@ -1,5 +1,5 @@
 // Reads our own dialect. Every field is checked and replayed into a HistoryRecorder, so the result
-// has the same guarantees as any recorded history. Grammar: docs/checkers/history-format.md.
+// has the same guarantees as any recorded history. Grammar: docs/reference/history-format.md.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // LogConverter: converts send and poll events to a history for the log checkers
 // (checkers/history.h).
 //
-// There are two dialects. Ours (docs/checkers/history-format.md) is parsed strictly, since a
+// There are two dialects. Ours (docs/reference/history-format.md) is parsed strictly, since a
 // misspelt field would change the verdict. The other comes from the `kafka` workload of Jepsen and
 // Maelstrom. Its operations are :assign, :subscribe, :send, :poll and :txn. The last three consist
 // of the micro-operations [:send k v] and [:poll], which complete as [:send k [offset v]] and

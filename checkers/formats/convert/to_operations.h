@@ -2,7 +2,7 @@
 // checker (checkers/linearizability).
 //
 // Function names follow Jepsen's and Porcupine's tests, including common synonyms (listed in
-// docs/checkers/histories.md). The object is identified by the event's key, or by the key in a
+// docs/guides/histories/README.md). The object is identified by the event's key, or by the key in a
 // :value [key value] pair, as in Jepsen's `independent`. Inputs come from the invocation and
 // outputs from an ok completion. Failed operations are dropped, because `fail` means that they had
 // no effect.

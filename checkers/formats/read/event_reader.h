@@ -22,7 +22,7 @@ namespace faultline::formats {
 
 enum class Format : std::uint8_t {
   /// Our own format, which has a header and then one event per line
-  /// (docs/checkers/history-format.md).
+  /// (docs/reference/history-format.md).
   jsonl,
   /// The events of `jsonl` without a header, one per line or in an array, as elle-cli reads them.
   json,

@@ -3,7 +3,7 @@
 // Formats differ in what they can express. Information that a format never records is omitted and
 // counted, such as faults in Porcupine's format and times in the session notation. Any other loss
 // could change a verdict, so it is an error that gives the position in the input. With `lossy`,
-// such data is omitted and counted too. See the table in docs/checkers/histories.md.
+// such data is omitted and counted too. See the table in docs/guides/histories/README.md.
 #pragma once
 
 #include <cstdint>

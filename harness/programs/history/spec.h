@@ -1,4 +1,5 @@
-// The tables of a scenario with system = "programs". docs/testing/servers.md is their reference.
+// The tables of a scenario with system = "programs". docs/guides/testing/servers.md is their
+// reference.
 #pragma once
 
 #include <string>

@@ -1,6 +1,6 @@
 // In the system "programs", all servers and clients are unmodified programs, and the clients print
 // their operations.
-// docs/testing/servers.md is the tutorial.
+// docs/guides/testing/servers.md is the tutorial.
 #pragma once
 
 #include "harness/system.h"

@@ -1,5 +1,5 @@
 // Decides which part of linearizability holds for each partition of a scenario, and reports what
-// was checked. docs/checkers/linearizability.md states the guarantee.
+// was checked. docs/concepts/consistency-models.md states the guarantee.
 #pragma once
 
 #include <span>

@@ -1,5 +1,5 @@
 // The procedures that copy whole directories: back up, restore, rehearse a restore, and move all
-// nodes. They follow docs/broker/production.md and docs/zookeeper/reference.md.
+// nodes. They follow docs/guides/servers/production.md and docs/guides/servers/zookeeper.md.
 #include <algorithm>
 
 #include "harness/systems/operations/operator.h"

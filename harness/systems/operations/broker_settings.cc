@@ -1,5 +1,5 @@
-// The server.properties of docs/broker/production.md, except for TLS and logins, and the other
-// values of its keys.
+// The server.properties of docs/guides/servers/production.md, except for TLS and logins, and the
+// other values of its keys.
 #include <fmt/format.h>
 
 #include <array>
@@ -19,7 +19,7 @@ constexpr std::string_view refuses_records = "the limit refuses the clients' rec
 constexpr std::string_view refuses_connections = "the limit refuses the clients' connections";
 constexpr std::string_view not_simulated = "the scenario chooses a machine's directories";
 
-// docs/testing/operations.md has the same list, and a test compares the two.
+// docs/reference/generated/operations.md prints this list.
 constexpr auto broker_exemptions = std::to_array<Exemption>({
     {"log.retention.ms", lower, deletes_records},
     {"log.retention.bytes", lower, deletes_records},

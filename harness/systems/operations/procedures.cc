@@ -1,5 +1,6 @@
 // The procedures that change one node at a time, while the cluster serves. They follow
-// docs/broker/production.md, docs/broker/operating.md and docs/zookeeper/reference.md.
+// docs/guides/servers/production.md, docs/guides/servers/operate.md and
+// docs/guides/servers/zookeeper.md.
 #include <fmt/format.h>
 
 #include <algorithm>

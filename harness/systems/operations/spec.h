@@ -1,5 +1,5 @@
 // The tables of a scenario with system = "operations": a cluster, and the steps that an operator
-// takes on it. docs/testing/operations.md is their reference.
+// takes on it. docs/guides/testing/operations.md is their reference.
 //
 // Every subsequence of the steps is a valid scenario, so that the shrinker can remove any of them.
 // A step therefore names its node by position, and is skipped if the cluster has no such node.

@@ -1,5 +1,5 @@
 // The system "operations": a property-based test of the operator's guides, for the broker and for
-// the ZooKeeper service. docs/testing/operations.md describes it.
+// the ZooKeeper service. docs/guides/testing/operations.md describes it.
 #pragma once
 
 #include "harness/system.h"

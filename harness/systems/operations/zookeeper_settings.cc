@@ -1,4 +1,4 @@
-// The zoo.cfg of docs/zookeeper/reference.md, and the other values of its keys.
+// The zoo.cfg of docs/guides/servers/zookeeper.md, and the other values of its keys.
 #include "harness/systems/operations/zookeeper_settings.h"
 
 #include <algorithm>
@@ -20,7 +20,7 @@ constexpr const char* servers_key = "server.N";
 constexpr std::string_view needs_certificates = "the simulated servers have no TLS";
 constexpr std::string_view read_by_program = "the program reads this path before the server starts";
 
-// docs/testing/operations.md has the same list, and a test compares the two.
+// docs/reference/generated/operations.md prints this list.
 constexpr auto zookeeper_exemptions = std::to_array<Exemption>({
     {"tickTime", higher, "an election takes half a tick"},
     {"maxTreeBytes", lower, "the limit refuses the clients' writes"},

@@ -1,5 +1,5 @@
-// The tables of a scenario with system = "zookeeper". docs/zookeeper/simulation.md is their
-// reference.
+// The tables of a scenario with system = "zookeeper".
+// docs/guides/servers/zookeeper.md#in-the-simulator is their reference.
 #pragma once
 
 #include <algorithm>

@@ -19,7 +19,7 @@
 //
 // Any one of these files may be damaged. `promises` holds a second copy of the vote. It also
 // distinguishes a log that lost entries from a log whose last write was interrupted. The leader
-// resends lost entries (docs/broker/fault-model.md).
+// resends lost entries (docs/concepts/durability.md).
 //
 // open() rewrites and syncs everything that it reads, because a killed process may have left data
 // in the page cache that never reached the disk.

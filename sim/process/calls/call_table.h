@@ -1,5 +1,5 @@
 // The table of system calls. The seccomp filter, the dispatch to handlers and the page
-// docs/internals/system-calls.md are all derived from this table.
+// docs/reference/generated/system-calls.md are all derived from this table.
 #pragma once
 
 #include <map>

@@ -8,7 +8,7 @@
 //
 // A sync blocks only its own thread. Any other call holds up the whole program for as long as the
 // disk takes.
-// docs/testing/servers.md lists what is not modelled.
+// docs/guides/testing/servers.md lists what is not modelled.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,5 @@
 // Logs each administrative change with the principal that has asked for it
-// (docs/broker/monitoring.md#administrative-changes).
+// (docs/guides/servers/monitor.md#administrative-changes).
 //
 // The broker that serves the request writes the line, because the controller does not always know
 // the client. A change whose request has timed out may still be made, so it is logged too.

@@ -1,5 +1,5 @@
 // The settings of Kafka that an assessment knows: their roles, their other names, and the values
-// that they take. docs/testing/assess.md lists them.
+// that they take. docs/guides/testing/assess.md lists them.
 #pragma once
 
 #include <cstdint>

@@ -42,7 +42,8 @@ struct StandardFault {
   std::string title;  // A human-readable title, such as "leader killed".
   Shape shape;
   std::vector<FaultStep> steps{};
-  bool is_compared = false;  // docs/testing/fidelity.md compares this fault with real Apache Kafka.
+  bool is_compared =
+      false;  // docs/concepts/fidelity.md compares this fault with real Apache Kafka.
   /// With an odd seed, the fault hits this node instead, just after a member has sent a commit. If
   /// empty, no run targets a commit.
   std::string_view node_at_commit{};

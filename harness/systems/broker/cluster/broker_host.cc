@@ -208,8 +208,8 @@ void BrokerHost::check_producers() {
 }
 
 // Wipes the disk just before the next scheduled start. A voter with damaged Raft state must not
-// vote again (docs/broker/operating.md), and a dedicated controller stores nothing else. The node
-// returns with a new directory id, and an admin makes it a voter again.
+// vote again (docs/guides/servers/operate.md), and a dedicated controller stores nothing else. The
+// node returns with a new directory id, and an admin makes it a voter again.
 void BrokerHost::replace_disk() {
   state_.world.schedule(after(state_.now(), restart_.delay(state_.run)), [this] {
     if (state_.world.is_running(node_)) return;

@@ -1,7 +1,7 @@
 // DamageGuard is consulted before a disk damages a file, and maintains the DamageLedger.
 //
 // With `disk.spare_last_copy` it lets through only damage that a correct cluster survives without
-// an operator (docs/broker/fault-model.md), as TigerBeetle's ClusterFaultAtlas does:
+// an operator (docs/concepts/durability.md), as TigerBeetle's ClusterFaultAtlas does:
 //
 // - A partition's files may be damaged on only one replica per run. Another replica must have every
 //   record that the damaged replica could commit. If the replica may commit records alone, either

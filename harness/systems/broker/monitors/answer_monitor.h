@@ -1,5 +1,5 @@
 // AnswerMonitor checks the answers of one broker's process when they are given: what an answer
-// confirms or reveals must be committed by then. docs/testing/invariants.md lists the answers.
+// confirms or reveals must be committed by then. docs/concepts/verdicts.md lists the answers.
 //
 // An answer that comes a millisecond early affects no client unless a second fault falls into that
 // millisecond, so neither a tick nor the history of the clients is likely to show it.

@@ -3,7 +3,7 @@
 //
 // A profile is a set of defaults, which the scenario can override. Faultline's own profile has
 // short timeouts, so that a run of some seconds has many failovers. The Kafka profiles have Kafka's
-// defaults, and disable the features that only our broker has. docs/testing/fidelity.md compares
+// defaults, and disable the features that only our broker has. docs/concepts/fidelity.md compares
 // them with Kafka itself.
 #pragma once
 

@@ -1,8 +1,8 @@
 // KafkaSpec holds the scenario tables that describe a Kafka cluster, its topics, its clients and
 // their checks. It is plain data.
 //
-// docs/testing/scenarios.md is the reference. keys.cc maps the members to the keys of a scenario
-// file.
+// docs/guides/testing/scenarios.md is the reference. keys.cc maps the members to the keys of a
+// scenario file.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // A Plan says what `faultline verify` creates on a running cluster, and what load it applies.
-// Guide: docs/broker/verify.md.
+// Guide: docs/guides/servers/verify.md.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// A literal implementation of the definitions in docs/checkers/history-format.md, with maps and
+// A literal implementation of the definitions in docs/reference/history-format.md, with maps and
 // nested loops. It is the reference for the fast checker.
 #pragma once
 

@@ -1,5 +1,5 @@
 // A literal implementation, with maps and nested loops, of the rules in
-// docs/checkers/history-format.md that go beyond an ordered log.
+// docs/reference/history-format.md that go beyond an ordered log.
 #pragma once
 
 #include <algorithm>
