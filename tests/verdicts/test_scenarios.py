@@ -355,6 +355,22 @@ def test_a_wiped_sole_broker_is_blamed_only_for_what_it_lost(run):
         ("one-broker", ['group[1].metadata_max_age="1ns"'], 1),
         ("kafka-3", ['fault[0].kind="half_open"'], 1622781196),
         ("kafka-3", ["cluster.config.log.segment.bytes=256", "fault=[]"], 234732766),
+        (
+            "idle-kafka-4",
+            [
+                'topic[0].config.cleanup.policy="compact,delete"',
+                "topic[0].config.retention.ms=30000",
+            ],
+            1,
+        ),
+        (
+            "one-broker",
+            [
+                "cluster.config.offsets.topic.replication.factor=-1",
+                "cluster.config.default.replication.factor=2",
+            ],
+            1,
+        ),
         ("zookeeper", ['client[1].every="1s"', "client[1].count=50"], 48328780),
     ],
 )

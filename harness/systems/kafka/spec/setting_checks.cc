@@ -207,10 +207,12 @@ class Conflicts {
         return "cluster.config." + quote_key(prefix + rest);
       };
       const std::int64_t brokers = spec_.cluster.brokers.low;
-      if (is_stated(prefix + "replication.factor") &&
-          setting(prefix + "replication.factor") > brokers)
+      // With -1 the topic gets the factor of all other topics.
+      const std::string own = prefix + "replication.factor";
+      const std::string factor = setting(own) == -1 ? "default.replication.factor" : own;
+      if (is_stated(factor) && setting(factor) > brokers)
         problems_.add(
-            path("replication.factor"),
+            "cluster.config." + quote_key(factor),
             fmt::format(
                 "this is above cluster.brokers, which is {}, so the topic is never "
                 "created, and its clients wait for a coordinator for ever: change one of the two",

@@ -38,6 +38,13 @@ Time stamped_at(const RunState& state, const checkers::LogOperation& send, std::
   return lag == state.timestamp_lags.end() ? send.invoked : send.invoked - lag->second;
 }
 
+// Compaction may remove a young record in favour of a later one with an old timestamp. Its segment
+// then looks older, and may expire.
+bool may_age_by_compaction(const RunState& state, const std::string& topic) {
+  return compacts(state.scenario, topic) && state.longest_lags.contains(topic) &&
+         keeps_timestamps(state, topic);
+}
+
 // Returns the highest age that a broker can see in a record of the topic by now.
 Duration oldest_age(const RunState& state, const std::string& topic) {
   // Our own broker keeps a segment for this long after its last append, whatever the clocks say.
@@ -110,11 +117,18 @@ bool has_expired_below(const RunState& state, const TopicPartition& partition,
   const auto index = history.find_partition(to_string(partition));
   const Time young_since = state.now() - *limits.age + age_error(state);
   const bool has_old_stamps = keeps_timestamps(state, partition.topic);
+  const bool may_be_compacted = may_age_by_compaction(state, partition.topic);
+  std::set<std::int64_t> later_keys;
   for (auto send = history.operations.rbegin();
        send != history.operations.rend() && send->invoked > young_since; ++send) {
-    if (send->outcome != checkers::Outcome::ok) continue;
-    for (const checkers::LogRecord& record : history.sent_by(*send)) {
-      if (record.partition != index || record.offset < from || record.offset >= log_start) continue;
+    for (auto [first, r] = history.sent_range(*send); r-- > first;) {
+      const checkers::LogRecord& record = history.records[r];
+      if (record.partition != index || send->outcome == checkers::Outcome::fail) continue;
+      const checkers::RecordAttributes known = history.attributes_of(r);
+      if (may_be_compacted && (!later_keys.insert(known.key).second || known.tombstone)) continue;
+
+      const bool is_deleted = record.offset >= from && record.offset < log_start;
+      if (send->outcome != checkers::Outcome::ok || !is_deleted) continue;
       if (!has_old_stamps || stamped_at(state, *send, record.value) > young_since) return false;
     }
   }
@@ -135,6 +149,8 @@ void promise_retention(RunState& state, checkers::LogPromises& promises) {
     // In the simulator the log start moves on after the final read, over compacted records too.
     if (gap.empty() && limits.age && state.sees_inside && compacts(state.scenario, partition.topic))
       continue;
+    if (gap.empty() && limits.age && may_age_by_compaction(state, partition.topic))
+      gap = "compaction may have left only the old timestamps of a segment";
     if (gap.empty()) {
       policy.deleted_below = requested;
       if (limits.age) policy.retention = *limits.age - age_error(state);
