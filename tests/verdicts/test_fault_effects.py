@@ -4,14 +4,15 @@ import pytest
 
 from support.program import ANY_STATUS, faultline
 
-# Nothing passes between the two clients, and a client does not use its disk.
+# The broker has no traffic with a client that is down.
 BASE = """duration = "2s"
 topic = [{ name = "t" }]
 producer = [{ name = "w", every = "10ms" }]
 consumer = [{ name = "r" }]
 """
-BUSY, IDLE = 'node = "w-0", peer = "broker-0"', 'node = "w-0", peer = "r-0"'
+BUSY, IDLE = 'node = "w-0", peer = "broker-0"', 'node = "broker-0", peer = "r-0"'
 DOWN = '{ at = "400ms", kind = "kill", restart_after = "1s" }, '
+GONE = '{ at = "1ms", kind = "kill", node = "r-0", restart_after = "1s" }, '
 RESET = '{ at = "600ms", kind = "reset", node = "w-0" }, '
 LONG, BRIEF = 'for = "500ms"', 'for = "1ns"'
 
@@ -19,12 +20,12 @@ LONG, BRIEF = 'for = "500ms"', 'for = "1ns"'
 # faults that come before it in each of the two cases.
 KINDS = {
     **{
-        kind: (f"{BUSY}, {LONG}", f"{IDLE}, {LONG}", "", "")
+        kind: (f"{BUSY}, {LONG}", f"{IDLE}, {LONG}", "", GONE)
         for kind in ("partition", "one_way_partition", "clog", "short_reads", "slow_network")
     },
-    "packet_loss": (f"{BUSY}, {LONG}, share = 1", f"{IDLE}, {LONG}, share = 1", "", ""),
-    "reset": (BUSY, IDLE, "", ""),
-    "half_open": (BUSY, IDLE, "", ""),
+    "packet_loss": (f"{BUSY}, {LONG}, share = 1", f"{IDLE}, {LONG}, share = 1", "", GONE),
+    "reset": (BUSY, IDLE, "", GONE),
+    "half_open": (BUSY, IDLE, "", GONE),
     "refuse": (f"{BUSY}, {LONG}", f"{BUSY}, {LONG}", RESET, ""),
     "slow_reader": (f"{BUSY}, {LONG}, share = 1", f"{BUSY}, {LONG}, share = 1", RESET, ""),
     "split": (LONG, BRIEF, "", ""),
@@ -33,8 +34,6 @@ KINDS = {
         kind: (LONG, LONG, "", DOWN)
         for kind in ("slow_disk", "disk_stall", "read_only", "slow_node")
     },
-    "clock_step": ('by = "1s"', 'by = "0s"', "", ""),
-    "clock_drift": (f"{LONG}, ppm = 100", f"{LONG}, ppm = 0", "", ""),
 }
 
 

@@ -12,7 +12,10 @@ LOSING = (
 STUCK = VALID + 'cluster.config = { "max.connections" = 1 }\nliveness.bound = "1s"\n'
 MISSED = VALID + 'fault = [{ at = "0s", kind = "kill", node = "actor", when = "log_truncated" }]\n'
 IDLE_FAULT = VALID + 'fault = [{ at = "500ms", kind = "read_error", for = "1ns" }]\n'
-RESTORED = VALID + 'fault = [{ at = "200ms", kind = "restore_backup", for = "500ms" }]\n'
+RESTORED = (
+    VALID
+    + 'cluster.brokers = 3\nfault = [{ at = "200ms", kind = "restore_backup", for = "500ms" }]\n'
+)
 UNCHECKED = KILLED + "checks.log = false\n"
 UNCHECKED_PROPERTY = KILLED + 'property = [{ command = "exit 7" }]\n'
 # It takes far longer than any test waits.
