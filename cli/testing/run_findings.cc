@@ -70,6 +70,9 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
   Result<harness::Failure> known = investigate_in_terminal(failure, how);
   if (!known && how.shrinking == to_the_end) {
     fmt::print(stderr, "not shrunk: {}\n", known.error().detail);
+    // Nothing is missing if there is nothing to shrink, and an interruption has its own status.
+    if (known.error() != Errc::not_found && known.error() != Errc::cancelled)
+      conclusion.record_output("--shrink", known.error());
     known = investigate_in_terminal(failure, {.out = how.out, .must_fail = false});
   }
   if (!known) fmt::print(stderr, "no report: {}\n", known.error().detail);
