@@ -156,7 +156,7 @@ Result<> fit_profiles(const HuntOptions& options, const harness::Scenario& clust
   return {};
 }
 
-// Adds the names of the profiles that come from files to `own_profiles`.
+// Adds the names of the profiles that the user has chosen one by one to `own_profiles`.
 Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options,
                                                    std::set<std::string>& own_profiles) {
   const harness::System& system = *TRY(hunted_system(options));
@@ -178,6 +178,9 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options,
                  "promise to survive them, a finding is no bug\n",
                  profile.name, *like);
     profiles.push_back(TRY(profile_with(profile, settings)));
+    // A single word is tested by any of its profiles, which the hunt demands anyway.
+    if (options.focus.size() > 1 && std::ranges::contains(options.focus, profile.name))
+      own_profiles.insert(profile.name);
   }
   if (std::string problem = harness::problem_of_shared_rule_names(profiles); !problem.empty())
     return Error(Errc::invalid_argument, "--set " + std::move(problem));

@@ -80,6 +80,14 @@ std::uint64_t shards_missing_from(const std::vector<HuntShard>& shards) {
   return missing;
 }
 
+// The shards of one hunt have the same profiles, and it is enough that one of them tests a fault.
+bool is_tested_by_sibling(const Tally& shard, const std::string& what, std::span<const Tally> all) {
+  return std::ranges::any_of(all, [&](const Tally& other) {
+    const bool is_sibling = !shard.profiles.empty() && other.profiles == shard.profiles;
+    return is_sibling && other.is_finished && !other.untested.contains(what);
+  });
+}
+
 reports::Overview overview_of(const Tally& tally, reports::Outcome outcome) {
   const std::size_t found = tally.causes.size();
   reports::Overview overview{
@@ -191,8 +199,12 @@ MergedHunts merge(std::span<const std::string> shards, std::span<const Tally> ta
   Tally& sum = merged.sum;
   for (std::size_t i = 0; i < shards.size(); ++i) {
     const fs::path shard = shards[i];
-    sum.add_metrics(tallies[i]);
-    if (tallies[i].passed == 0 && tallies[i].untested.empty())
+    Tally own = tallies[i];
+    std::erase_if(own.untested, [&](const std::string& what) {
+      return is_tested_by_sibling(own, what, tallies);
+    });
+    sum.add_metrics(own);
+    if (own.passed == 0 && own.untested.empty())
       sum.untested.insert(shards[i] + ": no run proved anything");
     for (const Cause& cause : tallies[i].causes) {
       if (sum.add(cause) && !cause.folder.empty())

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -36,6 +37,21 @@ constexpr std::array mixture{Strategy::swarm,   Strategy::swarm,   Strategy::swa
                              Strategy::swarm,   Strategy::novelty, Strategy::novelty,
                              Strategy::novelty, Strategy::random};
 
+// Returns the profile of this name as it is built in, without the changes of --set.
+std::optional<Scenario> built_in_original(const Scenario& profile) {
+  for (Scenario& one : built_in_profiles(*profile.system)) {
+    if (one.name == profile.name) return std::move(one);
+  }
+  return std::nullopt;
+}
+
+// Some built-in profiles test with scripts or procedures, and have no faults by design.
+bool needs_effective_fault(const Scenario& profile) {
+  if (has_faults(profile)) return true;
+  const std::optional<Scenario> original = built_in_original(profile);
+  return original && has_faults(*original);
+}
+
 struct Profile {
   const harness::Scenario* scenario;
   Corpus corpus;
@@ -53,6 +69,7 @@ struct Profile {
   std::uint64_t events = 0;
   RunCost cost{};
   const bool has_programs = topology_of(*scenario).has_server_programs;
+  const bool needs_fault = needs_effective_fault(*scenario);
 
   /// Until the cost of a program is known, each job gets one run.
   std::uint64_t runs_per_round() const {
@@ -222,10 +239,10 @@ class Hunt {
       } else if (is_missed) {
         tally_.untested.insert(name + (profile.idle > 0 ? ": no fault had an effect in any run"
                                                         : ": no run proved anything"));
-      } else if (!profile.missed_faults.empty()) {
-        tally_.untested.insert(name + ": " + profile.missed_faults.begin()->second +
-                               " had no effect in any run");
       }
+      if (is_missed && profile.beyond_model > 0) continue;
+      for (const auto& [id, words] : profile.missed_faults)
+        tally_.untested.insert(name + ": " + words + " had no effect in any run");
     }
   }
 
@@ -234,7 +251,7 @@ class Hunt {
     if (run.verdict == RunResult::Outcome::vacuous) ++tally_.vacuous;
     if (run.verdict == RunResult::Outcome::unknown && run.undecided.empty()) ++profile.beyond_model;
     if (run.verdict == RunResult::Outcome::valid) {
-      const bool is_idle = run.effective_faults.empty() && has_faults(*profile.scenario);
+      const bool is_idle = run.effective_faults.empty() && profile.needs_fault;
       ++(is_idle ? profile.idle : profile.passed);
       if (!is_idle) ++tally_.passed;
     }

@@ -77,8 +77,10 @@ harness::RunOptions watched(Coverage& coverage) {
     earlier(run, deployment);
   };
   options.on_checker = [](bool is_checking) {
-    static constexpr itimerval no_limit{};
-    ::setitimer(ITIMER_VIRTUAL, is_checking ? &no_limit : &cpu_limit, nullptr);
+    // The limit on steps ends a search long before this, which is for a loop in any other checker.
+    static constexpr itimerval checker_limit{.it_interval = {},
+                                             .it_value = {.tv_sec = 300, .tv_usec = 0}};
+    ::setitimer(ITIMER_VIRTUAL, is_checking ? &checker_limit : &cpu_limit, nullptr);
   };
   return options;
 }

@@ -22,6 +22,11 @@ CASES = {
         headline=r"tested nothing: .*fault\[1\]",
     ),
     "one of two profiles untested": hunt("tested-nothing", s.KILLED, "--runs=4 --focus=t.toml"),
+    "a built-in profile without its faults": Case(
+        "tested-nothing",
+        with_files("hunt --jobs=1 --runs=1 --focus=leaders --set=chaos={} --set=duration=2s"),
+    ),
+    "a named profile without a run": hunt("tested-nothing", s.KILLED, "--runs=1 --focus=leaders"),
     "no time for a run": hunt("tested-nothing", s.KILLED, "--budget=1ns"),
     "beyond the fault model": hunt("no-verdict", s.RESTORED),
     "a broken property": hunt("no-verdict", s.UNCHECKED_PROPERTY),

@@ -25,6 +25,9 @@ def merge(outcome, *profiles, count=2, changes=None, headline=""):
 
 CASES = {
     "valid": merge("passed", s.KILLED, s.KILLED),
+    "a fault that only one shard missed": merge(
+        "passed", s.KILLED, s.KILLED, changes={"untested": ["s: fault[0] had no effect"]}
+    ),
     "a loss": merge("failed", s.KILLED, s.LOSING),
     "a shard without a fault": merge("tested-nothing", s.KILLED, s.MISSED),
     "a missing shard": merge("no-verdict", s.KILLED, headline=".*lacks 1 shard"),
