@@ -163,17 +163,23 @@ class FileChecker {
     return {};
   }
 
-  Result<formats::Workload> choose_workload(const HistoryInput& input) {
+  Result<formats::Workload> choose_workload(HistoryInput& input) {
     if (task_.workload && task_.workload->kind == WorkloadKind::model) TRY(input.check_supported());
     if (task_.workload == formats::jepsen_set) {
       const Result<formats::Guess> told = input.guess_workload("");
       if (told && is_linearizable_set(*told)) return formats::linearizable_set;
     }
     if (task_.workload) return *task_.workload;
-    const formats::Guess guess =
-        TRY(input.guess_workload("give --model M, --log, --elle-list-append or --elle-register"));
-    outcome_.guessed = guess.reason;
-    return *guess.workload;
+    const Result<formats::Guess> guess =
+        input.guess_workload("give --model M, --log, --elle-list-append or --elle-register");
+    if (!guess) {
+      // The guess ends at a line that cannot be read, and that line is then the cause.
+      formats::Event event;
+      for (std::size_t i = 0; i < formats::sample_bytes && TRY(input.reader().next(event));) ++i;
+      return guess.error();
+    }
+    outcome_.guessed = guess->reason;
+    return *guess->workload;
   }
 
   Result<> check_workload(const formats::Workload& workload, HistoryInput& input) {
