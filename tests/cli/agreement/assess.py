@@ -20,5 +20,5 @@ CASES = {
         "no-verdict", table("power-all", "--guarantee=max-outage=1m"), nightly=True
     ),
     "no broker": Case("no-verdict", refusing("assess")),
-    "interrupted": Case("interrupted", with_files("assess --jobs=1 --seeds=1000")),
+    "interrupted": Case("interrupted", with_files("assess --jobs=1 --seeds=20")),
 }

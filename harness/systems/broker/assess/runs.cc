@@ -31,8 +31,9 @@ std::string failure_reason_of(const RunResult& result) {
   const auto is_main = [](const FaultSpec& fault) { return fault.kind != FaultKind::slow_network; };
   const auto first = std::ranges::find_if(result.sampled.faults, is_main);
   if (first == result.sampled.faults.end()) return "";
-  return std::ranges::count(result.ordered, info_of(first->kind).name, &FaultCount::kind) > 0
-             ? ""
+  if (std::ranges::contains(result.effective_faults, first->id)) return "";
+  return std::ranges::contains(result.ordered, info_of(first->kind).name, &FaultCount::kind)
+             ? "the fault had no effect"
              : "the fault was not injected";
 }
 
