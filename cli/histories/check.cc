@@ -258,7 +258,8 @@ std::FILE* stream_for(const FileReport& report) {
 void print_histories(const std::vector<Job>& jobs, const reports::Conclusion& conclusion) {
   if (is_single_history(jobs)) {
     const FileReport& report = jobs.front().report;
-    return fmt::print(stream_for(report), "{}\n{}\n", conclusion.headline(), report.body);
+    return fmt::print(stream_for(report), "{}\n{}{}", conclusion.headline(), report.body,
+                      report.body.empty() ? "" : "\n");
   }
 
   constexpr std::size_t reports_shown = 5;
