@@ -150,7 +150,7 @@ def test_all_outputs_agree(case, request, tmp_path):
     status, out, err = end_of(case, request, tmp_path / "text")
     assert status == expected, out + err
     # A command that has no result to print has its headline on stderr.
-    lines = out.splitlines() or err.splitlines()[-1:]
+    lines = out.splitlines() or err.strip().splitlines()[-1:]
     headlines = [without_numbers(line) for line in (lines if case.streams else lines[:1])]
     if case.outcome == "interrupted":
         # How far the command has come differs between the two runs.
