@@ -26,8 +26,9 @@ void Nemesis::act() {
       const sim::NodeId a = any();
       const sim::NodeId b = any();
       if (a == b) return;
-      return random_.chance({1, 2}) ? world.reset_connections(a, b)
-                                    : world.forget_connections(a, b);
+      if (!random_.chance({1, 2})) return world.forget_connections(a, b);
+      world.reset_connections(a, b);
+      return;
     }
     case 8: return disturb_disk();
     case 9: {
