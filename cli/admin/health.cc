@@ -118,7 +118,8 @@ reports::Conclusion health_conclusion(const HealthOptions& options, const Health
   reports::Conclusion conclusion(std::max<std::size_t>(report.problems.size(), 1), "checks");
   if (report.problems.empty()) conclusion.add(Part::done("problems", report.responders));
   for (const health::Problem& problem : report.problems) {
-    Part part = Part::not_passed(std::string(problem.id), reports::Outcome::failed, problem.what);
+    Part part = Part::not_passed(std::string(problem.id), reports::Outcome::failed,
+                                 printable(problem.what));
     part.rule = problem.id;
     part.details = printable(problem.fix);
     conclusion.add(std::move(part));
@@ -128,7 +129,7 @@ reports::Conclusion health_conclusion(const HealthOptions& options, const Health
     const std::string id(advice.id);
     Part part = options.is_strict ? Part::not_passed(id, reports::Outcome::failed, "")
                                   : Part::done(id, report.responders);
-    part.reason = advice.what;
+    part.reason = printable(advice.what);
     part.rule = id;
     part.details = fmt::format("{}\n{}", fmt::join(advice.topics, ", "), printable(advice.fix));
     conclusion.add_further(std::move(part));
@@ -148,7 +149,7 @@ ExitCode conclude_health(const HealthOptions& options, const HealthReport& repor
 ExitCode conclude_unknown_health(const HealthOptions& options, reports::Outcome outcome,
                                  const std::string& why) {
   reports::Conclusion conclusion(1, "checks");
-  conclusion.add(reports::Part::not_passed("problems", outcome, why));
+  conclusion.add(reports::Part::not_passed("problems", outcome, printable(why)));
   if (outcome == reports::Outcome::no_verdict)
     conclusion.set_headline("unknown: " + printable(why));
   return conclude(
