@@ -19,11 +19,37 @@ from cli.test_reference import commands
 from support.program import FAULTLINE, TIMEOUT, faultline
 
 TABLES = pathlib.Path(__file__).parent / "agreement"
-WITHOUT_VERDICT = set(
-    """init debug doctor report convert cluster broker zookeeper format key salvage stray recover
-    config leaders reassign unregister quorum topic group transaction produce consume znode user acl
-    quota reference help""".split()
-)
+WITHOUT_VERDICT = {
+    "init",
+    "debug",
+    "doctor",
+    "report",
+    "convert",
+    "cluster",
+    "broker",
+    "zookeeper",
+    "format",
+    "key",
+    "salvage",
+    "stray",
+    "recover",
+    "config",
+    "leaders",
+    "reassign",
+    "unregister",
+    "quorum",
+    "topic",
+    "group",
+    "transaction",
+    "produce",
+    "consume",
+    "znode",
+    "user",
+    "acl",
+    "quota",
+    "reference",
+    "help",
+}
 # The tests in applications/ cover `app`.
 WITHOUT_TABLE = {"app"}
 

@@ -10,9 +10,9 @@ import time
 from pathlib import Path
 
 import pytest
+from broker import Broker
 
 from bench.versus.java import KAFKA, fetch_jars
-from broker import Broker
 from ecosystem.differential import compare
 from ecosystem.differential.batches import PAST, TRANSACTIONAL, batch, describe, record
 from ecosystem.differential.cases_groups import joining, settle
@@ -139,7 +139,7 @@ def now_ms():
 
 
 def offset_of(d, topic, timestamp):
-    topics = [dict(name=topic[0], partitions=[dict(timestamp=timestamp)])]
+    topics = [{"name": topic[0], "partitions": [{"timestamp": timestamp}]}]
     response = d.call("ListOffsets", 7, replica_id=-1, topics=topics)
     return response["topics"][0]["partitions"][0].get("offset", 0 if has_no_error(response) else -1)
 
@@ -173,18 +173,18 @@ def segment_time(d):
 
 
 def small_segments(d):
-    configs = [dict(name="segment.bytes", value="4096")]
-    topics = [dict(name=d.name, num_partitions=1, replication_factor=1, configs=configs)]
+    configs = [{"name": "segment.bytes", "value": "4096"}]
+    topics = [{"name": d.name, "num_partitions": 1, "replication_factor": 1, "configs": configs}]
     return "accepted" if has_no_error(d.call("CreateTopics", 7, topics=topics)) else "refused"
 
 
 def idle_compaction(d):
     def first_offset(topic):
-        wanted = [dict(topic=topic[0], partitions=[dict(partition_max_bytes=1 << 20)])]
+        wanted = [{"topic": topic[0], "partitions": [{"partition_max_bytes": 1 << 20}]}]
         records = partitions_in(d.call("Fetch", 12, topics=wanted))[0]["records"]
         return next(each["base"] for each in describe(records) if each["contents"])
 
-    settings = dict(cleanup_policy="compact", max_compaction_lag_ms=1000)
+    settings = {"cleanup_policy": "compact", "max_compaction_lag_ms": 1000}
     idle, busy = d.topic("-idle", **settings), d.topic("-busy", **settings)
     for topic in idle, idle, busy, busy:
         produce(d, None, topic, batch(record(), time=PAST))
@@ -228,7 +228,7 @@ def static_members(d):
 
 
 def first_heartbeat(d, topic):
-    values = dict(group_id=d.name, member_id="first", subscribed_topic_names=[topic])
+    values = {"group_id": d.name, "member_id": "first", "subscribed_topic_names": [topic]}
     return d.call("ShareGroupHeartbeat", 1, **values)
 
 

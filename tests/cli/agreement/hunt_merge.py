@@ -14,7 +14,7 @@ def merge(outcome, *profiles, count=2, changes=None, headline=""):
         shards = [f"hunt-{index + 1}" for index in range(len(profiles))]
         for index, text in enumerate(profiles):
             (folder / "s.toml").write_text(text)
-            words = "hunt --jobs=1 --runs=1 --no-reports --focus=s.toml".split()
+            words = ["hunt", "--jobs=1", "--runs=1", "--no-reports", "--focus=s.toml"]
             faultline(*words, f"--shard={index + 1}/{count}", status=ANY_STATUS, cwd=folder)
         tally = folder / shards[-1] / "hunt.json"
         tally.write_text(json.dumps(json.loads(tally.read_text()) | (changes or {})))
