@@ -131,7 +131,7 @@ def test_bad_input_gets_its_fix():
         "a broken line",
         check("-", text="{:type :ok}\n{:type :done}\n"),
         2,
-        "the kind of history cannot be detected from the file",
+        'stdin:2:8: "type" must be',
     )
     expect(
         "a broken line of a known workload",

@@ -205,7 +205,7 @@ def test_the_last_line_and_the_artifact_repeat_the_failure(folder):
 
 def test_a_crashed_worker_gives_5_and_leaves_its_run(folder):
     # Hours of simulated time, so that there is no end that could come first.
-    endless = file(FAULT_FREE.replace("2s", "1000h"))
+    endless = file(FAULT_FREE.replace("2s", "10h"))
     crashing = subprocess.Popen(
         [FAULTLINE, "run", endless, "--seed", "7", "--out", folder / "dead"],
         stdout=subprocess.PIPE,

@@ -105,7 +105,9 @@ class OneBroker(unittest.TestCase):
 
     def test_topic_settings_without_effect_are_documented_as_such(self):
         self.create("idle")
-        page = (pathlib.Path(__file__).parents[2] / "docs" / "broker" / "settings.md").read_text()
+        page = (
+            pathlib.Path(__file__).parents[2] / "docs/reference/generated/settings.md"
+        ).read_text()
         section = page.split("## Topic settings without effect")[1].split("\n#")[0]
         for key, entry in self.client.describe(TOPIC, "idle").items():
             self.assertEqual(

@@ -1,4 +1,5 @@
 #include "harness/hunt/hunt.h"
+#include "harness/scenario/rule_names.h"
 
 #include <algorithm>
 #include <set>
@@ -44,7 +45,7 @@ TEST_CASE("hunt: every strategy makes scenarios that are valid files, in every p
       for (int i = 0; i < 5; ++i)
         attempt = mutate(profile, attempt, profile.duration * i / 4, probes, random);
       CHECK(harness::scenario_from(harness::write_scenario(attempt.scenario), kafka_system()) ==
-            attempt.scenario);
+            harness::without_idle_rule_names(attempt.scenario));
     }
   }
 }

@@ -5,6 +5,7 @@
 #include "catch2.h"
 #include "harness/hunt/profiles.h"
 #include "harness/hunt/strategies.h"
+#include "harness/scenario/rule_names.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/shrink/search.h"
 #include "tier.h"
@@ -22,7 +23,7 @@ inline Scenario accepted(const System& system, const std::string& text) {
 inline void check_written(const Scenario& scenario) {
   const std::string text = write_scenario(scenario);
   INFO(text);
-  REQUIRE((accepted(*scenario.system, text) == scenario));
+  REQUIRE((accepted(*scenario.system, text) == without_idle_rule_names(scenario)));
 }
 
 template <class T>

@@ -61,15 +61,15 @@ constexpr std::string_view harmless_logs[] = {
     "ERROR the leader is not available\nFATAL no quorum",
     "WARN a client has sent the text java.lang.NullPointerException\nINFO next",
     "java.io.IOException: Connection to 1 was disconnected\n\tat a.Net.send(Net.java:1)",
-    "java.lang.IllegalStateException: x\n\tat a.B.c(B.java:1)\nCaused by: java.io.EOFException\n"
-    "\tat a.B.d(B.java:2)",
+    ("java.lang.IllegalStateException: x\n\tat a.B.c(B.java:1)\nCaused by: java.io.EOFException\n"
+     "\tat a.B.d(B.java:2)"),
     "Exception in thread \"peer\" java.net.SocketException: Connection reset\n\tat a.B.c(B.java:1)",
     "Traceback (most recent call last):\n  File \"s.py\", line 3, in serve\nTimeoutError: late",
-    "Traceback (most recent call last):\n  File \"s.py\", line 3, in find\nKeyError: 7\n\n"
-    "During handling of the above exception, another exception occurred:\n\n"
-    "Traceback (most recent call last):\n  File \"s.py\", line 5, in find\nNotFound: 7",
-    "Exception in thread Thread-9 (serve):\nTraceback (most recent call last):\n"
-    "  File \"s.py\", line 3, in serve\nBrokenPipeError: [Errno 32] Broken pipe",
+    ("Traceback (most recent call last):\n  File \"s.py\", line 3, in find\nKeyError: 7\n\n"
+     "During handling of the above exception, another exception occurred:\n\n"
+     "Traceback (most recent call last):\n  File \"s.py\", line 5, in find\nNotFound: 7"),
+    ("Exception in thread Thread-9 (serve):\nTraceback (most recent call last):\n"
+     "  File \"s.py\", line 3, in serve\nBrokenPipeError: [Errno 32] Broken pipe"),
     "java.lang.IllegalArgumentException: Invalid key format\n\tat a.Key.parse(Key.java:1)",
     "INFO do not panic: the peer will return",
     "    exception error: no match of right hand side value {error,timeout}",
