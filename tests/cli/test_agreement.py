@@ -78,7 +78,9 @@ CASES = {
 
 
 def parameter(name, case, *more):
-    return pytest.param(case, *more, id=name, marks=[pytest.mark.nightly] if case.nightly else [])
+    return pytest.param(
+        case, *more, id=name, marks=pytest.mark.nightly if case.nightly else pytest.mark.ci
+    )
 
 
 def test_each_command_with_a_verdict_has_a_table():

@@ -33,6 +33,7 @@ def test_a_key_without_a_meaning_and_a_meaning_without_a_key_are_named():
         scenario_pages.scenario_keys_page(systems)
 
 
+@pytest.mark.ci
 def test_the_site_has_every_page_and_a_search_index(tmp_path):
     site = website.build(ROOT, tmp_path).parent
 
@@ -43,6 +44,7 @@ def test_the_site_has_every_page_and_a_search_index(tmp_path):
     assert "min.insync.replicas" in (site / "search.json").read_text()
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("link", ["gone.md", "README.md#gone"])
 def test_a_broken_link_fails_the_site(tmp_path, link):
     (tmp_path / "docs").mkdir()
