@@ -318,7 +318,7 @@ def scenarios_and_reports(session):
     run("convert", "h.jsonl", "--to=edn", "--about=set")
     for words in "known-bugs --list", "hunt list profiles", "doctor", "help", "reference manual .":
         run(*words.split())
-    for name in "settings", "system-calls", "schema":
+    for name in "settings", "system-calls", "tables", "schema":
         run("reference", name)
 
 

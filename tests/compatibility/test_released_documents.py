@@ -39,6 +39,15 @@ def scenarios_in(root):
     return sorted([*root.glob("scenarios/**/*.toml"), *examples])
 
 
+def upgrade_steps(file, today):
+    """Yields the options that make the changelog's steps, where today's file has made them."""
+    old, new = (tomllib.loads(one.read_text()) if one.exists() else {} for one in (file, today))
+    steps = ("checks", "tolerate", "clients-not-checked"), ("expect", "also", "unexpected-error")
+    for table, key, name in steps:
+        if name in new.get(table, {}).get(key, []):
+            yield f"--set={table}.{key}={[*old.get(table, {}).get(key, []), name]}"
+
+
 @pytest.mark.needs("app")
 def test_its_scenarios_are_accepted_and_those_that_have_changed_since_still_run(release_files):
     """test_scenarios.py runs the files that are the same today."""
@@ -57,7 +66,8 @@ def test_its_scenarios_are_accepted_and_those_that_have_changed_since_still_run(
             file.read_text()
         ):
             # A seed gives another run in another version, so a known bug need not show.
-            ran = faultline("run", file, "--seed", 1, "--no-shrink", "--json", status=ANY_STATUS)
+            words = "run", file, "--seed", 1, "--no-shrink", "--json", *upgrade_steps(file, today)
+            ran = faultline(*words, status=ANY_STATUS)
             assert ran.returncode in (0, 1) and not ran.json["violated"], ran.text
 
 
