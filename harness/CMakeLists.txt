@@ -1,7 +1,7 @@
 # The general harness. Neither component may depend on broker/ or on systems/.
 faultline_component(harness
   SUBFOLDERS . scenario faults run script
-  COLD scenario/*.cc script/*.cc run/property_commands.cc
+  COLD scenario/*.cc script/*.cc run/control_run.cc run/property_commands.cc
   ALONE scenario/allowed_findings.cc
   DEPS base runtime checkers client_checker linearizability sim process reports html capture
   PRIVATE_LIBS tomlplusplus::tomlplusplus re2::re2)

@@ -76,6 +76,7 @@ harness::RunOptions watched(Coverage& coverage) {
     ::setitimer(ITIMER_VIRTUAL, &cpu_limit, nullptr);
     earlier(run, deployment);
   };
+  options.on_control_tick = [] { ::setitimer(ITIMER_VIRTUAL, &cpu_limit, nullptr); };
   options.on_checker = [](bool is_checking) {
     // The limit on steps ends a search long before this, which is for a loop in any other checker.
     static constexpr itimerval checker_limit{.it_interval = {},

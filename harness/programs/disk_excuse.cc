@@ -64,4 +64,9 @@ const MetDiskFault* explaining_fault(std::span<const MetDiskFault> met,
   return found == met.end() ? nullptr : &*found;
 }
 
+bool names_met_error(std::span<const MetDiskFault> met, std::string_view words) {
+  return std::ranges::contains(met, MetDiskFault::Kind::error, &MetDiskFault::kind) &&
+         names_disk_error(words);
+}
+
 }  // namespace faultline::harness

@@ -2,7 +2,8 @@
 //
 // A server may stop when its disk fails or its files are damaged. But a fault excuses only the
 // process that has met it, and a process that has gone on working has got over it. So the failure
-// has to follow the fault closely, or has to name it.
+// has to follow the fault closely, or has to name it. That makes the fault a possible cause, and a
+// control run then tests it (harness/run/control_run.h).
 #pragma once
 
 #include <span>
@@ -34,5 +35,9 @@ bool announces_exit(std::string_view words);
 /// Returns the fault among `met` that explains the failure, or nullptr.
 const sim::process::MetDiskFault* explaining_fault(std::span<const sim::process::MetDiskFault> met,
                                                    const ProcessFailure& failure);
+
+/// Returns whether the failure names an error of the disk that the process has met. Then it cannot
+/// occur with a sound disk, and needs no control run.
+bool names_met_error(std::span<const sim::process::MetDiskFault> met, std::string_view words);
 
 }  // namespace faultline::harness

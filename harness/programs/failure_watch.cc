@@ -9,6 +9,11 @@
 #include "harness/programs/service_manager.h"
 
 namespace faultline::harness {
+namespace {
+
+constexpr std::string_view also_with_sound_disks = "as with sound disks, ";
+
+}  // namespace
 
 void FailureWatch::begin_start(bool has_last_worked) {
   end_report();
@@ -71,8 +76,11 @@ void FailureWatch::take_mistake(LoggedMistake mistake, Sighted sighted) {
                                sighted.mistake.context};
   const MetFaults met = without_survived(sighted.met, failure.words);
   if (run_.skips(explaining_fault(met, failure) != nullptr,
-                 "exceptions in a server's log that a fault of its disk explains"))
-    return;
+                 "exceptions in a server's log that followed a fault of its disk")) {
+    return run_.excuse({.signature = sighted.mistake.signature(),
+                        .finding = finding_of(sighted, also_with_sound_disks),
+                        .is_certain = names_met_error(met, failure.words)});
+  }
   const bool is_provoked = std::ranges::any_of(run_.provoked_mistakes, [&](const auto& span) {
     return span.low <= sighted.at && sighted.at <= span.high;
   });
@@ -83,7 +91,7 @@ void FailureWatch::take_mistake(LoggedMistake mistake, Sighted sighted) {
 }
 
 bool FailureWatch::excuses_exit(const sim::process::Exit& exit, const Moment& moment,
-                                std::string words) {
+                                std::string words, checkers::Finding finding) {
   end_report();
   // The process has never worked, or it has reacted to its last mistake.
   const bool is_of_mistake =
@@ -101,44 +109,49 @@ bool FailureWatch::excuses_exit(const sim::process::Exit& exit, const Moment& mo
   const MetFaults met = without_survived(met_faults_(), words);
   const sim::process::MetDiskFault* const fault =
       explaining_fault(met, {moment.at, moment.was_ready, is_of_mistake, words, exit.signal != 0});
-  if (fault != nullptr && fault->kind == sim::process::MetDiskFault::Kind::error) {
-    show_excused_exit("an error of its disk");
-    return true;
-  }
-
+  const bool is_of_error =
+      fault != nullptr && fault->kind == sim::process::MetDiskFault::Kind::error;
   // A start may cut the damage off, and stop for what it has lost. So does each start after it.
   const bool is_repeated = start_of_damage_ + 1 == start_ && !words_of_damage_.empty() &&
                            words_of_damage_ == constant_words(words);
-  if (fault == nullptr && !is_repeated) return false;
-  words_of_damage_ = !moment.was_ready || names_damage(words) ? constant_words(words) : "";
-  start_of_damage_ = start_;
-  show_excused_exit("damage to its files");
+  std::string signature = how_it_ended(exit) + ": " + finding.variant;
+  if (fault == nullptr && !is_repeated) {
+    run_.result.unexcused.insert(std::move(signature));
+    return false;
+  }
+
+  if (!is_of_error) {
+    words_of_damage_ = !moment.was_ready || names_damage(words) ? constant_words(words) : "";
+    start_of_damage_ = start_;
+  }
+  finding.sentence = checkers::Sentence(also_with_sound_disks) + finding.sentence;
+  const std::string cause = is_of_error ? "an error of its disk" : "damage to its files";
+  run_.excuse(
+      {.signature = std::move(signature),
+       .finding = std::move(finding),
+       .exemption = Exemption{"the exits of " + node_, "it has ended by itself, after " + cause,
+                              Exemption::Kind::excused_exit},
+       .is_certain = names_met_error(met, words)});
   return true;
 }
 
-void FailureWatch::show_excused_exit(std::string_view cause) {
-  Exemption exemption{"the exits of " + node_,
-                      fmt::format("it has ended by itself, after {}", cause),
-                      Exemption::Kind::excused_exit};
-  const bool is_shown = std::ranges::any_of(run_.result.exemptions, [&](const Exemption& one) {
-    return one.subject == exemption.subject && one.reason == exemption.reason;
-  });
-  if (!is_shown) run_.result.exemptions.push_back(std::move(exemption));
+checkers::Finding FailureWatch::finding_of(const Sighted& sighted, std::string_view preface) const {
+  constexpr Duration background = 5s;
+  const LoggedMistake& mistake = sighted.mistake;
+  const Time at = run_.since_begin(sighted.at);
+  return {.anomaly = std::string(checkers::anomaly::server_exception),
+          .sentence = fmt::format("{}{} has logged {}: \"{}\"{}{}", preface, node_,
+                                  mistake.is_thrown ? "a programming error" : "a dead thread",
+                                  mistake.text, mistake.place.empty() ? "" : " in ", mistake.place),
+          .seen = checkers::Sighting{after(at, -background), at},
+          .variant = mistake.signature()};
 }
 
 void FailureWatch::conclude() {
-  constexpr Duration background = 5s;
   end_report();
   for (const Sighted& sighted : std::exchange(unexplained_, {})) {
-    const LoggedMistake& mistake = sighted.mistake;
-    const Time at = run_.since_begin(sighted.at);
-    run_.report(
-        {.anomaly = std::string(checkers::anomaly::server_exception),
-         .sentence = fmt::format("{} has logged {}: \"{}\"{}{}", node_,
-                                 mistake.is_thrown ? "a programming error" : "a dead thread",
-                                 mistake.text, mistake.place.empty() ? "" : " in ", mistake.place),
-         .seen = checkers::Sighting{after(at, -background), at},
-         .variant = mistake.signature()});
+    run_.result.unexcused.insert(sighted.mistake.signature());
+    run_.report(finding_of(sighted));
   }
 }
 

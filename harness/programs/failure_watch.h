@@ -41,8 +41,10 @@ class FailureWatch {
   void begin_start(bool has_last_worked);
   void take_line(std::string_view line, const Moment& moment);
   /// Checks an exit of the process by itself, and returns whether it is excused. `words` are its
-  /// last ones. A mistake that has ended the process is part of the exit, and no finding besides.
-  bool excuses_exit(const sim::process::Exit& exit, const Moment& moment, std::string words);
+  /// last ones, and `finding` is what the caller reports otherwise. A mistake that has ended the
+  /// process is part of the exit, and no finding besides.
+  bool excuses_exit(const sim::process::Exit& exit, const Moment& moment, std::string words,
+                    checkers::Finding finding);
   /// Reports each mistake that no fault explains, once.
   void conclude();
 
@@ -60,7 +62,7 @@ class FailureWatch {
   void note_announcement(std::string_view line, Time at);
   void end_report();
   void take_mistake(LoggedMistake mistake, Sighted sighted);
-  void show_excused_exit(std::string_view cause);
+  checkers::Finding finding_of(const Sighted& sighted, std::string_view preface = "") const;
 
   Run& run_;
   const std::string node_;

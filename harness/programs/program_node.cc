@@ -260,15 +260,16 @@ void ProgramNode::on_exit(const Env& env, const sim::process::Exit& exit) {
   if (exit.succeeded()) last_end_ += " (a server has to stay in the foreground)";
 
   if (!hooks_.is_under_test || !is_server_) return;
-  is_last_exit_excused_ = watch_.excuses_exit(exit, moment(env), words_of_exit());
+  const checkers::Finding finding{
+      .anomaly = std::string(checkers::anomaly::server_exited),
+      .sentence = (run_.faults_begun() == 0 ? "without any fault, " : "") + failure_reason(),
+      .variant = kind_of_crash_};
+  is_last_exit_excused_ = watch_.excuses_exit(exit, moment(env), words_of_exit(), finding);
   // Report only the first unexplained exit. A server that never became ready is reported by
   // ServerPrograms instead.
   if (is_last_exit_excused_ || ready_start_ == nullptr || has_reported_exit_) return;
   has_reported_exit_ = true;
-  run_.report(
-      {.anomaly = std::string(checkers::anomaly::server_exited),
-       .sentence = (run_.faults_begun() == 0 ? "without any fault, " : "") + failure_reason(),
-       .variant = kind_of_crash_});
+  run_.report(finding);
 }
 
 void ProgramNode::on_line(Env& env, sim::process::Output output, std::string_view printed) {

@@ -129,7 +129,10 @@ bool ServerPrograms::await_ready() {
 
   // A server may stay up, but useless: NATS switches JetStream off once its disk has been full.
   for (ServerProgram& server : servers_) {
-    if (!server.node.is_ready() || !server.node.has_met_disk_fault()) continue;
+    const OperatorRestart restart{run_.healings(), server.name()};
+    if (!server.node.is_ready() || !(server.node.has_met_disk_fault() || run_.repeats(restart)))
+      continue;
+    run_.result.operator_restarts.push_back(restart);
     run_.events.add({"operator.restarts", server.name(),
                      "is restarted by an operator, because its disk had failed"});
     server.node.stop(Duration{});

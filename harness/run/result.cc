@@ -50,6 +50,32 @@ const Exemption* RunResult::unchecked_clients() const {
                            : find_exemption(exemptions, Exemption::Kind::beyond_fault_model);
 }
 
+RunResult::Outcome worst_of(const std::vector<checkers::Finding>& findings) {
+  using checkers::Severity;
+  const auto any = [&](Severity severity) {
+    return std::ranges::any_of(findings, [&](const auto& one) {
+      return checkers::rule_of(one.anomaly).severity == severity;
+    });
+  };
+  if (any(Severity::safety)) return RunResult::Outcome::safety;
+  if (any(Severity::internal)) return RunResult::Outcome::internal;
+  if (any(Severity::liveness)) return RunResult::Outcome::liveness;
+  if (any(Severity::unknown)) return RunResult::Outcome::unknown;
+  return any(Severity::vacuous) ? RunResult::Outcome::vacuous : RunResult::Outcome::valid;
+}
+
+void RunResult::add_failure(checkers::Finding finding) {
+  const auto rank_of = [](const auto& one) { return checkers::rank_of(one.anomaly); };
+  auto count = std::ranges::lower_bound(counts, rank_of(finding), {}, rank_of);
+  if (count == counts.end() || count->anomaly != finding.anomaly)
+    count = counts.insert(count, {finding.anomaly});
+  ++count->count;
+
+  const auto place = std::ranges::upper_bound(findings, rank_of(finding), {}, rank_of);
+  findings.insert(place, std::move(finding));
+  outcome = worst_of(findings);
+}
+
 std::uint64_t RunResult::metric(std::string_view id) const {
   const auto found = std::ranges::find(metrics, id, &Metric::id);
   return found == metrics.end() ? 0 : found->count;

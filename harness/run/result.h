@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -53,6 +54,24 @@ struct Exemption {
   std::string subject;
   std::string reason;
   Kind kind = Kind::other;
+
+  bool operator==(const Exemption&) const = default;
+};
+
+/// A failure of a server that a fault of its disk may explain. See control_run.h.
+struct ExcusedFailure {
+  std::string signature;                 // It is the same for the same failure in another run.
+  checkers::Finding finding;             // What is reported if the excuse does not stand.
+  std::optional<Exemption> exemption{};  // What is shown if it does.
+  bool is_certain = false;               // The server has named the error that its disk gave it.
+};
+
+/// The operator restarts `node` after this many healings, because its disk had failed.
+struct OperatorRestart {
+  std::uint64_t healings = 0;
+  std::string node;
+
+  bool operator==(const OperatorRestart&) const = default;
 };
 
 /// Returns the first exemption of this kind, or nullptr.
@@ -118,6 +137,9 @@ struct RunResult {
   std::vector<reports::LogTimeline> observed_logs;
   std::vector<Metric> metrics;
   std::vector<Exemption> exemptions;
+  std::vector<ExcusedFailure> excused;  // run_scenario() decides these, and leaves none.
+  std::set<std::string> unexcused;      // The signatures of the servers' other failures.
+  std::vector<OperatorRestart> operator_restarts;
   std::vector<Omission> omissions;           // The harness adds those of faults.
   std::vector<checkers::Examined> examined;  // The counts of how often the rules were applied.
   /// Why the workload never began, if the servers have refused something that the scenario needs.
@@ -143,9 +165,14 @@ struct RunResult {
   const Exemption* unchecked_clients() const;
   /// Returns `outcome`, or `unknown` if there are unchecked_clients().
   Outcome verdict() const { return unchecked_clients() != nullptr ? Outcome::unknown : outcome; }
+  /// Adds a finding to a concluded run, and updates its counts and its outcome.
+  void add_failure(checkers::Finding finding);
   /// Returns 0 if there is no such counter.
   std::uint64_t metric(std::string_view id) const;
 };
+
+/// The most severe finding decides the outcome of a run.
+RunResult::Outcome worst_of(const std::vector<checkers::Finding>& findings);
 
 std::string_view to_string(RunResult::Outcome outcome);
 /// Like to_string(), but a run that was only slower than the scenario's own bounds has not violated

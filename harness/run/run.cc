@@ -2,9 +2,10 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <utility>
 
-#include <set>
+#include "harness/run/control_run.h"
 #include "harness/run/operation_events.h"
 #include "harness/run/operation_service.h"
 #include "harness/run/property_commands.h"
@@ -47,21 +48,6 @@ bool is_of_command(const checkers::Finding& finding) {
          finding.anomaly == checkers::anomaly::property_not_checked;
 }
 
-// The most severe finding decides the outcome of a run.
-RunResult::Outcome worst_of(const std::vector<checkers::Finding>& findings) {
-  using checkers::Severity;
-  const auto any = [&](Severity severity) {
-    return std::ranges::any_of(findings, [&](const auto& one) {
-      return checkers::rule_of(one.anomaly).severity == severity;
-    });
-  };
-  if (any(Severity::safety)) return RunResult::Outcome::safety;
-  if (any(Severity::internal)) return RunResult::Outcome::internal;
-  if (any(Severity::liveness)) return RunResult::Outcome::liveness;
-  if (any(Severity::unknown)) return RunResult::Outcome::unknown;
-  return any(Severity::vacuous) ? RunResult::Outcome::vacuous : RunResult::Outcome::valid;
-}
-
 std::string target_of(const sim::World& world, const sim::FaultEvent& event) {
   if (event.node == sim::no_node || event.kind == sim::FaultKind::partition) return event.detail;
   const std::string& node = world.name_of(event.node);
@@ -71,7 +57,9 @@ std::string target_of(const sim::World& world, const sim::FaultEvent& event) {
 }  // namespace
 
 RunResult run_scenario(const Scenario& scenario, std::uint64_t seed, const RunOptions& options) {
-  return scenario.system->run(sample(scenario, seed), options);
+  RunResult result = scenario.system->run(sample(scenario, seed), options);
+  decide_excuses(result, options);
+  return result;
 }
 
 std::string first_difference_of(const Scenario& scenario, std::uint64_t seed) {
@@ -148,13 +136,26 @@ bool Run::is_waived(const checkers::Finding& finding) const {
   return !finding.seen || finding.seen->at >= since_begin(beyond_since());
 }
 
+void Run::add_sighting(checkers::Finding& finding) const {
+  if (!is_watched_ || finding.seen) return;
+  const Time now = since_begin(world.now());
+  finding.seen = checkers::Sighting{after(now, -invariant_background), now};
+}
+
+void Run::excuse(ExcusedFailure failure) {
+  failure.is_certain = failure.is_certain || is_waived(failure.finding);
+  add_sighting(failure.finding);
+  const auto is_same = [&](const ExcusedFailure& one) {
+    return one.signature == failure.signature && one.exemption == failure.exemption &&
+           one.is_certain == failure.is_certain;
+  };
+  if (std::ranges::none_of(result.excused, is_same)) result.excused.push_back(std::move(failure));
+}
+
 void Run::report(checkers::Finding finding) {
   if (options_.on_finding) options_.on_finding(finding);
   if (is_waived(finding)) return;
-  if (is_watched_ && !finding.seen) {
-    const Time now = since_begin(world.now());
-    finding.seen = checkers::Sighting{after(now, -invariant_background), now};
-  }
+  add_sighting(finding);
 
   const bool is_failure = std::ranges::count(scenario.tolerate, finding.anomaly) == 0;
   Broken& rule = broken_[checkers::rank_of(finding.anomaly)];

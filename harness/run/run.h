@@ -62,6 +62,10 @@ struct RunOptions {
   std::function<void(bool is_checking)> on_checker{};
   /// Receives each single finding that is passed to Run::report().
   std::function<void(const checkers::Finding& finding)> on_finding{};
+  /// Called in place of `on_tick` during a control run (control_run.h), for a watchdog.
+  std::function<void()> on_control_tick{};
+  /// A control run repeats these restarts, for which it has no cause of its own.
+  std::vector<OperatorRestart> operator_restarts{};
 };
 
 /// Runs `scenario` under `seed`. Requires: problems_of(scenario) is empty.
@@ -148,6 +152,12 @@ class Run {
   /// Reports all findings of a checker. The verdict, not the scenario, determines which are
   /// tolerated.
   void report(const checkers::Verdict& verdict);
+  /// Holds back the finding of a failure that a fault of the server's disk may explain.
+  void excuse(ExcusedFailure failure);
+  /// Returns whether this is a control run, and the run that it tests had this restart.
+  bool repeats(const OperatorRestart& restart) const {
+    return std::ranges::contains(options_.operator_restarts, restart);
+  }
   /// Records that the rules of `set` were applied to this many things. A set whose count stays 0 is
   /// shown as never exercised.
   /// Requires: `set` outlives the run.
@@ -198,6 +208,7 @@ class Run {
     return std::min(left_fault_model_, nemesis_ ? nemesis_->operator_erred_at() : no_deadline);
   }
   bool is_waived(const checkers::Finding& finding) const;
+  void add_sighting(checkers::Finding& finding) const;
   void run_episodes();
   void tick();
   void reached(const Probe& probe, std::int32_t subject_id);

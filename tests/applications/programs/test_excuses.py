@@ -27,21 +27,44 @@ FAILS = ": > /tmp/failed; exit 1"
 # --- exits ---
 
 
+ROT = 'at = "200ms", kind = "bit_rot", path = "log"'
+CHECKS = '[ "$(cat log)" = intact ] && { exec sleep 1000; }'
+READS = "cat log > /dev/null"
+
+
 @pytest.mark.parametrize(
     "steps, words, status",
     [
         ("sleep 2", "a bug", LIVENESS),
         ("sleep 2", "a bad checksum", LIVENESS),
-        ("sleep 2; cat log > /dev/null", "a bug", VALID),
-        ("sleep 1; cat log > /dev/null; sleep 1", "a bug", LIVENESS),
-        ("sleep 1; cat log > /dev/null; sleep 1", "a bad checksum", VALID),
+        (f"sleep 2; {CHECKS}", "a bug", VALID),
+        (f"sleep 2; {READS}", "a bug", LIVENESS),
+        (f"sleep 1; {CHECKS}; sleep 1", "a bug", LIVENESS),
+        (f"sleep 1; {CHECKS}; sleep 1", "a bad checksum", VALID),
+        (f"sleep 1; {CHECKS}; sleep 1", "No such file", VALID),
+        (f"sleep 1; {READS}; sleep 1", "No such file", LIVENESS),
     ],
 )
 def test_damage_excuses_only_the_exit_that_it_explains(steps, words, status):
     script = f"{ONCE}echo intact > log; sync; echo ready; {steps}; echo FATAL {words}; {FAILS}"
-    rot = 'at = "200ms", kind = "bit_rot", path = "log"'
-    text = run(status, server(script), client(), faults=[rot])
-    assert ("the exits of store-0" if status == VALID else "server-exited") in text
+    text = run(status, server(script), client(), faults=[ROT])
+    assert ("the exits of store-0" in text) == (status == VALID)
+    assert ("server-exited" in text) == (status == LIVENESS)
+
+
+@pytest.mark.parametrize("steps, status", [(CHECKS, VALID), (READS, LIVENESS)])
+def test_damage_excuses_no_panic_that_also_occurs_without_it(steps, status):
+    script = f"echo intact > log; sync; echo ready; sleep 1; {steps}; echo panic: a bug; sleep 1000"
+    text = run(status, server(ONCE + ": > /tmp/failed; " + script), client(), faults=[ROT])
+    assert ("as with sound disks" in text) == (status == LIVENESS)
+
+
+# Only the operator restarts this server, after the healing.
+@pytest.mark.parametrize("steps, status", [(CHECKS, VALID), (READS, LIVENESS)])
+def test_the_control_run_has_the_restarts_that_the_damage_has_caused(steps, status):
+    script = f"""{ONCE}[ -e log ] || {{ echo intact > log; sync; {IDLE}; }}
+    echo ready; {steps}; echo FATAL a bug; {FAILS}"""
+    run(status, server(script), client(), faults=[ROT])
 
 
 FULL = 'at = "500ms", kind = "disk_full", node = "store-0", for = "500ms"'
@@ -62,7 +85,7 @@ def test_an_error_of_the_disk_excuses_a_slow_exit_that_was_announced(then, statu
 @pytest.mark.parametrize("words, status", [("a bad checksum", VALID), ("a bug", LIVENESS)])
 def test_damage_with_which_a_start_has_worked_excuses_only_an_exit_that_names_it(words, status):
     script = f"""{ONCE}[ -e log ] || {{ echo intact > log; sync; {IDLE}; }}
-    cat log; [ -e /tmp/worked ] && {{ echo FATAL {words}; {FAILS}; }}
+    [ "$(cat log)" != intact -a -e /tmp/worked ] && {{ echo FATAL {words}; {FAILS}; }}
     : > /tmp/worked; {IDLE}"""
     faults = [
         'at = "100ms", kind = "truncate", node = "store-0", count = 3, restart_after = "100ms"',
@@ -80,7 +103,8 @@ def test_an_error_of_the_disk_excuses_no_later_start():
 @pytest.mark.parametrize("words, status", [("the log is truncated", VALID), ("a bug", LIVENESS)])
 def test_a_start_that_has_removed_the_damage_excuses_only_the_same_exit(words, status):
     script = f"""{ONCE}[ -e old ] && {{ echo FATAL {words}; {FAILS}; }}
-    [ -e log ] && {{ cat log > old; rm log; echo FATAL the log is truncated; exit 1; }}
+    [ -e log ] && [ "$(cat log)" != intact ] &&
+      {{ mv log old; echo FATAL the log is truncated; exit 1; }}
     echo intact > log; sync; {IDLE}"""
     fault = 'at = "100ms", kind = "truncate", node = "store-0", count = 3, restart_after = "100ms"'
     run(status, server(script), client(), faults=[fault])
