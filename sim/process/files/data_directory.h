@@ -155,7 +155,8 @@ class DataDirectory {
   /// `file` is the status from before the removal of a name.
   void forget_removed(const struct stat& file);
   void show_flipped_bits();
-  void show(const FlippedBit& bit);
+  /// Requires: all `bits` are in one page.
+  void show(std::span<const FlippedBit> bits);
 
   // data_directory_names.cc
   long after_change(Thread& thread, const Result<>& changed, const std::string& path,

@@ -227,44 +227,56 @@ void DataDirectory::before_turn() {
   if (!uncollected_since_) uncollected_since_ = env_.clock.now();
 }
 
+// The disk's page has all of its flips already, so they have to be judged together.
 void DataDirectory::show_flipped_bits() {
-  for (const FlippedBit& bit : cache_->take_flipped_bits()) show(bit);
+  std::map<std::pair<std::uint64_t, std::uint64_t>, std::vector<FlippedBit>> pages;
+  for (const FlippedBit& bit : cache_->take_flipped_bits())
+    pages[{bit.file, bit.offset / CachedFile::page_bytes}].push_back(bit);
+  for (const auto& [page, bits] : pages) show(bits);
 }
 
-void DataDirectory::show(const FlippedBit& bit) {
-  const auto mapped = std::ranges::find(followed_, bit.file,
+void DataDirectory::show(std::span<const FlippedBit> bits) {
+  const std::string& path = bits.front().path;
+  const auto mapped = std::ranges::find(followed_, bits.front().file,
                                         [](const FollowedFile& file) { return file.cached->id(); });
   const bool is_mapped = mapped != followed_.end();
   // The next start compares the whole file, and until then its name in the copy is uncertain.
   if (!is_mapped && !container_.unfinished_change.paths.empty()) return;
-  const Descriptor named(::open((copy_ + "/" + bit.path).c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
+  const Descriptor named(::open((copy_ + "/" + path).c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
   const Descriptor copy = reopen(is_mapped ? mapped->copy : named, O_RDWR);
-  const std::unique_ptr<CachedFile> cached = cache_->find_cached(bit.path);
-  if (!copy || !cached || bit.offset >= cached->size()) return;
+  const std::unique_ptr<CachedFile> cached = cache_->find_cached(path);
+  if (!copy || !cached) return;
 
-  const std::size_t at = bit.offset % CachedFile::page_bytes;
-  const Slice on_disk = cached->content(bit.offset - at, CachedFile::page_bytes);
+  const std::uint64_t page = bits.front().offset - bits.front().offset % CachedFile::page_bytes;
+  const Slice on_disk = cached->content(page, CachedFile::page_bytes);
   std::vector<std::uint8_t> seen(on_disk.size());
-  if (::pread(copy.number(), seen.data(), seen.size(), static_cast<off_t>(bit.offset - at)) !=
+  if (::pread(copy.number(), seen.data(), seen.size(), static_cast<off_t>(page)) !=
       std::ssize(seen))
     return;
 
+  std::vector<std::uint8_t> rotten = seen;
+  std::set<std::size_t> positions;
+  for (const FlippedBit& bit : bits) {
+    if (bit.offset - page >= rotten.size()) continue;
+    rotten[bit.offset - page] ^= bit.mask;
+    positions.insert(bit.offset - page);
+  }
   // A page with an uncollected store is dirty, so it is not read from the disk again.
-  const std::uint8_t flipped = on_disk.bytes()[at];
-  const bool is_shown = seen[at] == flipped;
-  seen[at] ^= bit.mask;
-  if (is_mapped && mapped->is_writable && !std::ranges::equal(seen, on_disk.bytes())) return;
+  if (is_mapped && mapped->is_writable && !std::ranges::equal(rotten, on_disk.bytes())) return;
 
   const struct stat status = copy.status();
-  FileDamage& damage = container_.stored.damage[status.st_ino];
-  damage.bytes.add(bit.offset, bit.offset + 1);
-  if (is_shown) return;
+  for (const std::size_t at : positions) {
+    const std::uint64_t offset = page + at;
+    FileDamage& damage = container_.stored.damage[status.st_ino];
+    damage.bytes.add(offset, offset + 1);
+    if (seen[at] == on_disk.bytes()[at]) continue;
 
-  damage.is_unreported = true;
-  std::ignore = ::pwrite(copy.number(), &flipped, 1, static_cast<off_t>(bit.offset));
-  touch(copy, duration_of(status.st_mtim).value_or(Duration{}));
-  if (is_mapped && mapped->mapped.overlaps(bit.offset, bit.offset + 1))
-    met_.map(status.st_ino, bit.path, bit.offset, bit.offset + 1);
+    damage.is_unreported = true;
+    std::ignore = ::pwrite(copy.number(), on_disk.data() + at, 1, static_cast<off_t>(offset));
+    touch(copy, duration_of(status.st_mtim).value_or(Duration{}));
+    if (is_mapped && mapped->mapped.overlaps(offset, offset + 1))
+      met_.map(status.st_ino, path, offset, offset + 1);
+  }
 }
 
 }  // namespace faultline::sim::process

@@ -150,6 +150,24 @@ print(pages[:] == before, os.pread(file, 32768, 0) == pages[:])
   CHECK(server.machine->notes().met_disk_faults.at(0).is_mapped);
 }
 
+TEST_CASE("damage: a writable mapping shows each of several flipped bits in one page") {
+  PythonServer server(R"(
+import mmap
+file = os.open("a", os.O_CREAT | os.O_RDWR)
+os.write(file, b"x" * 4096); os.fsync(file)
+pages = mmap.mmap(file, 0)
+time.sleep(7)
+pages.flush()
+print(4096 - pages[:].count(b"x"), os.pread(file, 4096, 0) == pages[:])
+)",
+                      "");
+  REQUIRE(server.run().empty());
+  REQUIRE(server.world.rot(server.node, "a"));
+  REQUIRE(server.world.rot(server.node, "a"));
+  CHECK(server.run() == "2 True\n");
+  CHECK(kinds_met_by(server) == std::vector{MetKind::damage});
+}
+
 TEST_CASE("damage: a later start meets it only if it reads the bytes before it overwrites them") {
   const auto met_after_rot = [](const std::string& second) {
     PythonServer server(stores_in_pages + "pages.close()", second);
