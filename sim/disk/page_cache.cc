@@ -206,10 +206,9 @@ void PageCache::forget_unsettled(std::size_t index) {
 }
 
 void PageCache::settle_size(std::uint64_t version) {
-  while (!size_changes_.empty() && size_changes_.front().version <= version) {
-    durable_size_ = size_changes_.front().size;
-    size_changes_.erase(size_changes_.begin());
-  }
+  const auto newer = std::ranges::upper_bound(size_changes_, version, {}, &SizeChange::version);
+  if (newer != size_changes_.begin()) durable_size_ = std::prev(newer)->size;
+  size_changes_.erase(size_changes_.begin(), newer);
 }
 
 void PageCache::lose_page(std::uint32_t index, std::uint64_t version) {

@@ -151,10 +151,6 @@ long DataDirectory::before_native_write(const Descriptor& file) {
   return space && space->free_bytes == 0 ? met_.fail(Error(Errc::no_space), "") : 0;
 }
 
-void DataDirectory::after_resize(const Descriptor& file) {
-  outside_.collect(file, age_of_stores());
-}
-
 Outcome DataDirectory::write(const Descriptor& file, std::string bytes,
                              std::optional<off_t> position, std::span<const Region> origin) {
   const std::optional<std::string> path = path_of(file);
@@ -205,7 +201,7 @@ long DataDirectory::resize(Thread& thread, const Descriptor& file, std::uint64_t
   const struct stat status = file.status();
   const bool is_open = (::fcntl(file.number(), F_GETFL) & O_PATH) == 0;
   if (!path && is_open) outside_.before_change(file);
-  if (!path) outside_.collect(file, age_of_stores());
+  if (!path && std::cmp_less(size, status.st_size)) outside_.collect(file, age_of_stores());
   if (!path || !S_ISREG(status.st_mode) || static_cast<std::uint64_t>(status.st_size) == size)
     return 0;
   if (size > file_bytes_max) return -EFBIG;

@@ -74,7 +74,6 @@ class DataDirectory {
   void after_open(const Descriptor& file);
   /// Call it before the kernel writes to a file for which holds() is false. Returns: 0 or -errno.
   long before_native_write(const Descriptor& file);
-  void after_resize(const Descriptor& file);
   /// Call it before the kernel sends bytes of the file. Returns: how many it may send, or -errno.
   long before_sending(const Descriptor& file, std::uint64_t offset, std::size_t size);
   void after_sending(const Descriptor& file, std::uint64_t offset, long count);

@@ -55,10 +55,14 @@ void compare_pages(const Descriptor& copy, const CachedFile& cached, std::uint64
   const auto page_start = [](std::uint64_t at) { return at - at % compared_page_bytes; };
   std::vector<std::uint8_t> buffer;
   for (std::uint64_t at = page_start(begin); at < end;) {
-    const std::uint64_t data = seek_extent(copy, at, SEEK_DATA);
-    at = page_start(std::min(data, cached.next_content(at)));
-    if (at >= end) return;
-    const std::uint64_t hole = at == page_start(data) ? seek_extent(copy, data, SEEK_HOLE) : at;
+    // The search for a hole may cross the whole file, which costs more than one read.
+    std::uint64_t hole = end;
+    if (end - at > compared_bytes_max) {
+      const std::uint64_t data = seek_extent(copy, at, SEEK_DATA);
+      at = page_start(std::min(data, cached.next_content(at)));
+      if (at >= end) return;
+      hole = at == page_start(data) ? seek_extent(copy, data, SEEK_HOLE) : at;
+    }
 
     do {
       const std::uint64_t wanted = std::clamp<std::uint64_t>(hole - at, 1, compared_bytes_max);

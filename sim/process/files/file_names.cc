@@ -210,7 +210,7 @@ long FileNames::resize(Thread& thread, const Descriptor& file, off_t size, bool 
   const long result = thread.tracee.carry_out();
   if (result < 0) return result;
   touch(file, scheduler_.wall());
-  data_.after_resize(file);
+  data_.outside().after_change(file);
   return result;
 }
 
@@ -228,7 +228,13 @@ Outcome FileNames::fallocate(Thread& thread, int file, int mode, off_t offset, o
   const Descriptor opened = thread.process->borrow(file);
   const bool is_valid = offset >= 0 && length > 0 && length <= INT64_MAX - offset;
   if (!is_valid || access_mode_of(opened) == O_RDONLY) return Native{};
-  if (!data_.holds(opened.status())) return resize(thread, opened, offset + length, true);
+  if (!data_.holds(opened.status())) {
+    const long result = resize(thread, opened, offset + length, true);
+    if ((mode & FALLOC_FL_PUNCH_HOLE) != 0)
+      data_.outside().after_change(opened, static_cast<std::uint64_t>(offset),
+                                   static_cast<std::uint64_t>(offset + length));
+    return result;
+  }
 
   // The simulated disk reserves no space after the end of a file, and has no holes.
   if (mode != 0) return mode == FALLOC_FL_KEEP_SIZE ? 0 : -EOPNOTSUPP;

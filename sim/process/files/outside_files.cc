@@ -24,9 +24,10 @@ bool is_in_private_file_system(const Descriptor& file) {
          (system.f_type == TMPFS_MAGIC || system.f_type == OVERLAYFS_SUPER_MAGIC);
 }
 
-void collect_outside(OutsideFile& file, Duration age) {
-  if (std::exchange(file.is_written, false) || file.is_mapped)
-    store_whole(file.copy, *file.cached, age);
+// Only a store through a mapping can be missing in `cached`.
+void collect_outside(OutsideFile& file, std::uint64_t begin, std::uint64_t end, Duration age) {
+  if (file.is_mapped)
+    store_differences(file.copy, *file.cached, begin, std::min(end, file.cached->size()), age);
 }
 
 }  // namespace
@@ -69,20 +70,24 @@ void OutsideFiles::after_create(const Descriptor& file) {
   if (OutsideFile* followed = follow(file)) followed->must_exist = false;
 }
 
-void OutsideFiles::before_change(const Descriptor& file) {
-  if (OutsideFile* followed = follow(file)) followed->is_written = true;
-}
+void OutsideFiles::before_change(const Descriptor& file) { follow(file); }
 
 // Each append is a change of its own, so that a power loss can cut the file after any of them.
-void OutsideFiles::after_write(const Descriptor& file) {
+void OutsideFiles::after_change(const Descriptor& file, std::uint64_t begin, std::uint64_t end) {
   OutsideFile* known = find(file);
   if (known == nullptr) return;
   const auto size = static_cast<std::uint64_t>(file.status().st_size);
-  if (size > known->cached->size()) {
-    store_differences(known->copy, *known->cached, known->cached->size(), size, Duration{});
-    known->cached->resize(size, Duration{});
-  }
-  if ((::fcntl(file.number(), F_GETFL) & O_DSYNC) != 0) sync(file);
+  store_differences(known->copy, *known->cached, begin, std::min(end, size), Duration{});
+  known->cached->resize(size, Duration{});
+}
+
+void OutsideFiles::after_write(const Descriptor& file, std::optional<off_t> position, long count) {
+  if (find(file) == nullptr) return;
+  const int flags = ::fcntl(file.number(), F_GETFL);
+  off_t end = position ? *position + count : ::lseek(file.number(), 0, SEEK_CUR);
+  if ((flags & O_APPEND) != 0) end = file.status().st_size;
+  after_change(file, static_cast<std::uint64_t>(end - count), static_cast<std::uint64_t>(end));
+  if ((flags & O_DSYNC) != 0) sync(file);
 }
 
 void OutsideFiles::before_shared_mapping(const Descriptor& file) {
@@ -90,22 +95,22 @@ void OutsideFiles::before_shared_mapping(const Descriptor& file) {
 }
 
 void OutsideFiles::collect(const Descriptor& file, Duration age) {
-  if (OutsideFile* known = find(file)) store_whole(known->copy, *known->cached, age);
+  if (OutsideFile* known = find(file)) collect_outside(*known, 0, UINT64_MAX, age);
 }
 
 void OutsideFiles::collect_all(Duration age) {
   auto& files = container_.stored.outside;
   std::erase_if(files, [](const auto& entry) { return entry.second.copy.status().st_nlink == 0; });
-  for (auto& [key, file] : files) collect_outside(file, age);
+  for (auto& [key, file] : files) collect_outside(file, 0, UINT64_MAX, age);
 }
 
 void OutsideFiles::sync(const Descriptor& file, std::uint64_t begin, std::uint64_t end) {
   if (OutsideFile* known = find(file)) {
-    collect_outside(*known, Duration{});
+    collect_outside(*known, begin, end, Duration{});
     known->cached->settle(begin, end);
     known->must_exist = true;
   } else if (S_ISDIR(file.status().st_mode)) {
-    for (auto& [key, other] : container_.stored.outside) other.must_exist = true;
+    container_.stored.outside_synced = container_.stored.outside_count;
   }
 }
 
@@ -142,7 +147,8 @@ Result<> OutsideFiles::restore_file(OutsideFile& file) {
   std::string loss = "had other content";
   if (is_resized) loss = fmt::format("had {} bytes instead of {}", size, old.st_size);
   const FileName name = find_name(container_, path);
-  if (size == 0 && !file.must_exist && name.status().st_ino == old.st_ino) {
+  const bool must_exist = file.must_exist || file.number <= container_.stored.outside_synced;
+  if (size == 0 && !must_exist && name.status().st_ino == old.st_ino) {
     const struct stat directory = name.directory.status();
     ::unlinkat(name.directory.number(), name.name.c_str(), 0);
     const timespec kept[] = {directory.st_atim, directory.st_mtim};

@@ -31,10 +31,13 @@ class OutsideFiles {
 
   void after_create(const Descriptor& file);
   void before_change(const Descriptor& file);
-  void after_write(const Descriptor& file);
+  /// The length may have changed, and the bytes from `begin` up to `end`.
+  void after_change(const Descriptor& file, std::uint64_t begin = 0, std::uint64_t end = 0);
+  /// Without `position`, the write has used the file's offset.
+  void after_write(const Descriptor& file, std::optional<off_t> position, long count);
   void before_shared_mapping(const Descriptor& file);
 
-  // The changes that these functions find are `age` old.
+  // These two find the stores through mappings, which are `age` old.
   void collect(const Descriptor& file, Duration age);
   void collect_all(Duration age);
   /// Also takes a directory.

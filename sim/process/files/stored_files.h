@@ -28,15 +28,15 @@ struct OutsideFile {
   std::unique_ptr<CachedFile> cached;
   std::uint64_t number = 0;  // A file that was first changed later has a higher number.
   bool is_mapped = false;    // The running process may store into it at any time.
-  bool is_written = false;   // `cached` may lack a write.
-  bool must_exist = false;   // It is older than the run, or it or a directory was synced.
+  bool must_exist = false;   // It is older than the run, or it was synced.
 };
 
 struct StoredFiles {
   std::map<ino_t, FileDamage> damage;  // The key is the inode of the kernel's copy.
   std::set<std::string> missing;       // See MetDiskFault::Kind::missing.
   std::map<std::pair<dev_t, ino_t>, OutsideFile> outside;
-  std::uint64_t outside_count = 0;  // The number of the newest OutsideFile.
+  std::uint64_t outside_count = 0;   // The number of the newest OutsideFile.
+  std::uint64_t outside_synced = 0;  // The same at the last sync of a directory.
 };
 
 }  // namespace faultline::sim::process

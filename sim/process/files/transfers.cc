@@ -185,13 +185,14 @@ Outcome Transfers::take_bytes(const OpenFile& to, std::string bytes, std::option
   return std::ssize(bytes);
 }
 
-long Transfers::write_regular_file(const OpenFile& to, const std::function<long()>& write) {
+long Transfers::write_regular_file(const OpenFile& to, std::optional<off_t> position,
+                                   const std::function<long()>& write) {
   if (const long error = data_.before_native_write(to.file)) return error;
   const long result = write();
   if (result <= 0) return result;
 
   touch(to.file, scheduler_.wall());
-  data_.outside().after_write(to.file);
+  data_.outside().after_write(to.file, position, result);
   return result;
 }
 
@@ -204,7 +205,8 @@ Outcome Transfers::send(Thread& thread, OpenFile to, const Message& message,
         tracee.gather(message.regions, DataDirectory::transfer_bytes_max);
     return bytes ? take_bytes(to, *std::move(bytes), position, message.regions) : -EFAULT;
   }
-  if (S_ISREG(to.status.st_mode)) return write_regular_file(to, [&] { return tracee.carry_out(); });
+  if (S_ISREG(to.status.st_mode))
+    return write_regular_file(to, position, [&] { return tracee.carry_out(); });
   if (position) return Native{};
 
   scheduler_.step();
@@ -383,7 +385,7 @@ Outcome Transfers::sendfile(Thread& thread, int to, int from, Address position, 
   // After EINVAL, programs fall back to read() and write().
   if (takes_bytes(target) || S_ISSOCK(source.status.st_mode)) return -EINVAL;
   if (S_ISREG(target.status.st_mode))
-    return write_regular_file(target,
+    return write_regular_file(target, std::nullopt,
                               [&] { return send_from(thread, source, position, size, call); });
 
   scheduler_.step();
@@ -420,7 +422,9 @@ Outcome Transfers::splice(Thread& thread, int from, Address from_position, int t
                                                 count, flags);
     };
     const auto move = [&] { return send_from(thread, source, from_position, size, call); };
-    result = S_ISREG(target.status.st_mode) ? write_regular_file(target, move) : move();
+    result = S_ISREG(target.status.st_mode)
+                 ? write_regular_file(target, thread.tracee.get<off_t>(to_position), move)
+                 : move();
   } else if (to_position != 0) {
     result = -EINVAL;
   } else if (source.file.is_ready(POLLIN)) {
@@ -449,7 +453,8 @@ Outcome Transfers::copy_file_range(Thread& thread, int from, Address from_positi
   const OpenFile source(thread, from);
   const OpenFile target(thread, to);
   if (!data_.holds(source.status) && !data_.holds(target.status))
-    return write_regular_file(target, [&] { return thread.tracee.carry_out(); });
+    return write_regular_file(target, thread.tracee.get<off_t>(to_position),
+                              [&] { return thread.tracee.carry_out(); });
 
   const long error =
       thread.tracee.call(SYS_copy_file_range, from, from_position, to, to_position, 0, flags);

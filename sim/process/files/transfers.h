@@ -71,7 +71,8 @@ class Transfers {
   bool takes_bytes(const OpenFile& to) const;
   Outcome take_bytes(const OpenFile& to, std::string bytes, std::optional<off_t> position,
                      std::span<const Region> origin = {});
-  long write_regular_file(const OpenFile& to, const std::function<long()>& write);
+  long write_regular_file(const OpenFile& to, std::optional<off_t> position,
+                          const std::function<long()>& write);
   /// Lets the kernel pass on up to `size` bytes of `from`, which may be on the simulated disk.
   /// `position` is the call's pointer to an offset. `send` takes a size, and makes the call.
   long send_from(const Thread& thread, const OpenFile& from, Address position, std::size_t size,

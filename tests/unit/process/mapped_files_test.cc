@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bitset>
 #include <cerrno>
+#include <fstream>
 #include <set>
 #include <string>
 #include <vector>
@@ -40,6 +41,14 @@ std::vector<MetKind> kinds_met_by(const PythonServer& server) {
   std::vector<MetKind> kinds;
   for (const auto& fault : server.machine->notes().met_disk_faults) kinds.push_back(fault.kind);
   return kinds;
+}
+
+// The supervisor runs on the test's thread. Returns: 0 if the kernel does not count.
+std::uint64_t bytes_read_by_supervisor() {
+  std::string name;
+  std::uint64_t count = 0;
+  std::ifstream("/proc/thread-self/io") >> name >> count;
+  return count;
 }
 
 }  // namespace
@@ -258,6 +267,46 @@ import mmap
 pages = mmap.mmap(file, 0); pages[:] = b"two"; pages.flush(); pages[:] = b"six"
 )";
   CHECK(after_power_losses(maps, prints) == Outcomes{"two\n", "six\n"});
+}
+
+TEST_CASE("outside files: a change and its sync cost no comparison of the whole file") {
+  const std::string change =
+      GENERATE("os.write(file, page)", "os.pwrite(file, page, step * 2048)",
+               "os.ftruncate(file, (step + 1) * 4096); os.write(file, page)");
+  CAPTURE(change);
+  PythonServer server(R"(
+file, page = os.open("/tmp/store", os.O_CREAT | os.O_RDWR), b"x" * 4096
+time.sleep(7)
+for step in range(200): )" +
+                          change + "; os.fsync(file)\nprint(step)",
+                      "");
+  REQUIRE(server.run().empty());
+  const std::uint64_t before = bytes_read_by_supervisor();
+  if (before == 0) return skip_test("the kernel has no /proc/thread-self/io");
+  CHECK(server.run() == "199\n");
+  CHECK(bytes_read_by_supervisor() - before < 4 * 200 * 4096);
+}
+
+TEST_CASE("outside files: a sync keeps each kind of change") {
+  PythonServer server(R"(
+import ctypes
+libc, (out, into) = ctypes.CDLL(None), os.pipe()
+file = os.open("/tmp/store", os.O_CREAT | os.O_RDWR)
+os.write(file, b"abcdefghijkl"); os.fsync(file)
+os.pwrite(file, b"1", 0)
+os.lseek(file, 1, 0); os.writev(file, [b"2", b"3"])
+os.write(into, b"4"); os.splice(out, file, 1, offset_dst=4)
+libc.copy_file_range(os.open("/tmp/store", 0), None, file, ctypes.byref(ctypes.c_long(6)), 1, 0)
+libc.fallocate(file, 3, 8, 1)
+os.ftruncate(file, 10)
+os.pwrite(os.open("/tmp/store", os.O_WRONLY | os.O_APPEND), b"5", 0)
+os.fsync(file)
+for _ in range(99): os.pwrite(file, b"?", os.fstat(file).st_size)
+)",
+                      R"(print(open("/tmp/store").read().replace(chr(0), "_")))");
+  const std::string left = server.after(&sim::World::crash);
+  CHECK(left.starts_with("123d4f1h_j5"));
+  CHECK(left.size() < 11 + 99);
 }
 
 TEST_CASE("byte ranges: they agree with a set of single positions") {
