@@ -91,8 +91,10 @@ class SimCachedFile final : public CachedFile {
   }
 
   Result<> link(std::string_view path) override {
-    if (disk_.refused()) return Error(Errc::cancelled);
+    if (!is_outside() && disk_.refused()) return Error(Errc::cancelled);
     inode_->path = path;
+    // A file outside the disk is in no directory. Its name only selects its random stream.
+    if (is_outside()) return {};
     return disk_.run({.kind = SimDisk::Kind::link,
                       .inode = inode_,
                       .path = std::string(path),
@@ -101,14 +103,16 @@ class SimCachedFile final : public CachedFile {
   }
 
  private:
+  bool is_outside() const { return inode_->id == 0; }
+
   void begin_change(Duration age) {
     disk_.catch_up(*inode_);
     inode_->dirty_since = std::min(inode_->dirty_since, disk_.kernel_.now - age);
   }
 
-  // A file outside the disk has no id. It is often a log, which may differ between two runs.
+  // A file outside the disk is often a log, which may differ between two runs.
   void record(TraceKind kind, std::uint64_t value) {
-    if (inode_->id != 0) disk_.kernel_.record(disk_.host_.id, kind, inode_->id, value);
+    if (!is_outside()) disk_.kernel_.record(disk_.host_.id, kind, inode_->id, value);
   }
 
   SimDisk& disk_;
@@ -135,12 +139,16 @@ std::unique_ptr<CachedFile> SimDisk::make_outside() {
   return std::make_unique<SimCachedFile>(*this, inode);
 }
 
+// All files share the bias of a power loss, and each then draws from the stream of its own name.
 void SimDisk::power_lost_outside() {
-  RandomChoices choices(random_.outside_loss);
+  const RandomSource source(random_.outside_loss.next());
+  RandomStream stream = source.stream("bias");
+  RandomChoices choices(stream);
   for (const std::weak_ptr<Inode>& known : outside_) {
     const std::shared_ptr<Inode> file = known.lock();
     if (!file) continue;
     catch_up(*file);
+    stream = source.child("file").stream(file->path);
     const PageCache::Loss loss = file->cache.power_loss(choices, options_.has_journal);
     file->dirty_since = no_deadline;
     if (loss.pages > 0 || loss.length) file->has_new_fault = true;

@@ -24,6 +24,13 @@ bool is_in_private_file_system(const Descriptor& file) {
          (system.f_type == TMPFS_MAGIC || system.f_type == OVERLAYFS_SUPER_MAGIC);
 }
 
+// The name must not depend on where the real machine keeps the project or the user's home.
+std::string stream_name_of(const std::string& path, const Command& command) {
+  if (path.starts_with(command.directory + "/")) return "." + path.substr(command.directory.size());
+  const std::string home = value_in(command.environment, "HOME").value_or("");
+  return path.starts_with(home + "/") ? "~" + path.substr(home.size()) : path;
+}
+
 // Only a store through a mapping can be missing in `cached`.
 void collect_outside(OutsideFile& file, std::uint64_t begin, std::uint64_t end, Duration age) {
   if (file.is_mapped)
@@ -61,6 +68,7 @@ OutsideFile* OutsideFiles::follow(const Descriptor& file) {
            .cached = disk_->make_outside(),
            .number = ++stored.outside_count,
            .must_exist = true};
+  std::ignore = added.cached->link(stream_name_of(file.path(), container_.options().command));
   store_whole(added.copy, *added.cached, Duration{});
   added.cached->settle(0, UINT64_MAX);
   return &added;

@@ -309,6 +309,24 @@ for _ in range(99): os.pwrite(file, b"?", os.fstat(file).st_size)
   CHECK(left.size() < 11 + 99);
 }
 
+TEST_CASE("outside files: one more file does not change what a power loss leaves of another") {
+  const auto left = [](const std::string& names, std::uint64_t seed) {
+    return PythonServer("for name in " + names + R"(:
+  file = os.open("/tmp/" + name, os.O_CREAT | os.O_RDWR)
+  os.write(file, b"o" * 65536); os.fsync(file); os.pwrite(file, b"n" * 65536, 0)
+)",
+                        R"(print(open("/tmp/b").read()[::4096]))", seed)
+        .after(&sim::World::crash);
+  };
+  Outcomes outcomes;
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    const std::string alone = left(R"("b")", seed);
+    CHECK(left(R"("abc")", seed) == alone);
+    outcomes.insert(alone);
+  }
+  CHECK(outcomes.size() > 2);
+}
+
 TEST_CASE("byte ranges: they agree with a set of single positions") {
   constexpr std::uint64_t size = 40;
   RandomStream random = RandomSource(1).stream("ranges");
