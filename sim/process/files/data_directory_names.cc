@@ -99,7 +99,7 @@ long DataDirectory::rename(Thread& thread, const FileName& from, const FileName&
   const std::optional<std::string> source = path_of(from);
   const std::optional<std::string> target = path_of(to);
   // As on ext4, a file that replaces another one is written back first.
-  if (!target && device_ && S_ISREG(to.status().st_mode)) outside_.sync(from.open());
+  if (!target && device_ && S_ISREG(to.status().st_mode)) outside_.write_back(from.open());
   if (!source || !target || *source == *target || from.status().st_nlink == 0)
     return thread.tracee.carry_out();
   if (!from.suits(from.status().st_mode) || !to.suits(from.status().st_mode)) return -ENOTDIR;

@@ -132,9 +132,8 @@ long FileNames::create(Thread& thread, const FileName& name, mode_t type) {
   if (result < 0) return result;
 
   note_change(name);
-  const Descriptor made = name.open();
-  touch(made, scheduler_.wall());
-  data_.outside().after_create(made);
+  touch(name.open(), scheduler_.wall());
+  data_.outside().after_create(name);
   return result;
 }
 
@@ -158,23 +157,31 @@ Outcome FileNames::linkat(Thread& thread, int from_directory, Address from, int 
   const Descriptor file = linked_file(thread, from_directory, from, flags);
   const long result = file ? data_.link(thread, file, target)
                            : data_.link(thread, name_at(thread, from_directory, from), target);
-  if (result == 0) note_change(target);
-  return result;
+  if (result != 0) return result;
+
+  note_change(target);
+  data_.outside().after_link(target);
+  return 0;
 }
 
 Outcome FileNames::unlinkat(Thread& thread, int directory, Address path, int flags) {
   const FileName name = name_at(thread, directory, path);
-  const long result = data_.remove(thread, name, (flags & AT_REMOVEDIR) != 0);
-  if (result == 0) note_change(name);
-  return result;
+  Descriptor removed = data_.outside().hold(name);
+  if (const long error = data_.remove(thread, name, (flags & AT_REMOVEDIR) != 0)) return error;
+
+  note_change(name);
+  data_.outside().after_remove(name, std::move(removed));
+  return 0;
 }
 
 Outcome FileNames::renameat2(Thread& thread, int from_directory, Address from, int to_directory,
                              Address to, unsigned flags) {
   const FileName source = name_at(thread, from_directory, from);
   const FileName target = name_at(thread, to_directory, to);
+  Descriptor removed = data_.outside().hold(target);
   if (const long error = data_.rename(thread, source, target, flags)) return error;
 
+  data_.outside().after_rename(source, target, flags, std::move(removed));
   note_change(source);
   note_change(target);
   if (S_ISDIR(source.status().st_mode) || S_ISDIR(target.status().st_mode))

@@ -17,13 +17,6 @@ namespace {
 // Each file costs a descriptor. Beyond this number, the oldest one counts as written back.
 constexpr std::size_t outside_files_max = 1024;
 
-// The files in /proc, in /sys and of message queues are regular too, but store nothing.
-bool is_in_private_file_system(const Descriptor& file) {
-  struct statfs system{};
-  return ::fstatfs(file.number(), &system) == 0 &&
-         (system.f_type == TMPFS_MAGIC || system.f_type == OVERLAYFS_SUPER_MAGIC);
-}
-
 // The name must not depend on where the real machine keeps the project or the user's home.
 std::string stream_name_of(const std::string& path, const Command& command) {
   if (path.starts_with(command.directory + "/")) return "." + path.substr(command.directory.size());
@@ -39,6 +32,14 @@ void collect_outside(OutsideFile& file, std::uint64_t begin, std::uint64_t end, 
 
 }  // namespace
 
+// The files in /proc, in /sys and of message queues are regular too, but store nothing.
+bool OutsideFiles::is_outside(const Descriptor& file) const {
+  struct statfs system{};
+  return disk_ != nullptr && file.status().st_dev != data_device_ &&
+         ::fstatfs(file.number(), &system) == 0 &&
+         (system.f_type == TMPFS_MAGIC || system.f_type == OVERLAYFS_SUPER_MAGIC);
+}
+
 OutsideFile* OutsideFiles::find(const Descriptor& file) {
   auto& files = container_.stored.outside;
   if (files.empty()) return nullptr;
@@ -52,16 +53,16 @@ OutsideFile* OutsideFiles::follow(const Descriptor& file) {
   if (disk_ == nullptr) return nullptr;
   if (OutsideFile* known = find(file)) return known;
   const struct stat status = file.status();
-  if (!S_ISREG(status.st_mode) || status.st_nlink == 0 || status.st_dev == data_device_ ||
-      !is_in_private_file_system(file))
-    return nullptr;
+  if (!S_ISREG(status.st_mode) || status.st_nlink == 0 || !is_outside(file)) return nullptr;
   Descriptor copy = reopen(file, O_RDONLY);
   if (!copy) return nullptr;
 
   StoredFiles& stored = container_.stored;
   if (stored.outside.size() >= outside_files_max) {
-    stored.outside.erase(std::ranges::min_element(
-        stored.outside, {}, [](const auto& entry) { return entry.second.number; }));
+    const auto oldest = std::ranges::min_element(
+        stored.outside, {}, [](const auto& entry) { return entry.second.number; });
+    settle_names(oldest->second.creation);
+    stored.outside.erase(oldest);
   }
   OutsideFile& added = stored.outside[{status.st_dev, status.st_ino}];
   added = {.copy = std::move(copy),
@@ -72,10 +73,6 @@ OutsideFile* OutsideFiles::follow(const Descriptor& file) {
   store_whole(added.copy, *added.cached, Duration{});
   added.cached->settle(0, UINT64_MAX);
   return &added;
-}
-
-void OutsideFiles::after_create(const Descriptor& file) {
-  if (OutsideFile* followed = follow(file)) followed->must_exist = false;
 }
 
 void OutsideFiles::before_change(const Descriptor& file) { follow(file); }
@@ -107,26 +104,35 @@ void OutsideFiles::collect(const Descriptor& file, Duration age) {
 }
 
 void OutsideFiles::collect_all(Duration age) {
-  auto& files = container_.stored.outside;
-  std::erase_if(files, [](const auto& entry) { return entry.second.copy.status().st_nlink == 0; });
-  for (auto& [key, file] : files) collect_outside(file, 0, UINT64_MAX, age);
+  for (auto& [key, file] : container_.stored.outside) collect_outside(file, 0, UINT64_MAX, age);
+}
+
+void OutsideFiles::write_back(const Descriptor& file, std::uint64_t begin, std::uint64_t end) {
+  OutsideFile* known = find(file);
+  if (known == nullptr) return;
+  collect_outside(*known, begin, end, Duration{});
+  known->cached->settle(begin, end);
+  known->must_exist = true;
 }
 
 void OutsideFiles::sync(const Descriptor& file, std::uint64_t begin, std::uint64_t end) {
-  if (OutsideFile* known = find(file)) {
-    collect_outside(*known, begin, end, Duration{});
-    known->cached->settle(begin, end);
-    known->must_exist = true;
-  } else if (S_ISDIR(file.status().st_mode)) {
+  if (!is_outside(file)) return;
+  write_back(file, begin, end);
+  settle_names();
+  if (S_ISDIR(file.status().st_mode))
     container_.stored.outside_synced = container_.stored.outside_count;
-  }
 }
 
 void OutsideFiles::sync_all() {
-  for (auto& [key, file] : container_.stored.outside) sync(file.copy);
+  for (auto& [key, file] : container_.stored.outside) write_back(file.copy);
+  settle_names();
 }
 
 Result<> OutsideFiles::restore() {
+  restore_names();
+  std::erase_if(container_.stored.outside,
+                [](const auto& entry) { return entry.second.copy.status().st_nlink == 0; });
+
   // The order of inode numbers differs between runs.
   std::vector<OutsideFile*> files;
   for (auto& [key, file] : container_.stored.outside) files.push_back(&file);
@@ -134,7 +140,7 @@ Result<> OutsideFiles::restore() {
 
   for (OutsideFile* file : files) {
     file->is_mapped = false;
-    if (file->cached->take_fault() && file->copy.status().st_nlink > 0) TRY(restore_file(*file));
+    if (file->cached->take_fault()) TRY(restore_file(*file));
   }
   return {};
 }
@@ -144,13 +150,11 @@ Result<> OutsideFiles::restore_file(OutsideFile& file) {
   const struct stat old = file.copy.status();
   const Descriptor writable = reopen(file.copy, O_RDWR);
   const ByteRanges changed = TRY(load_whole(writable, *file.cached));
-  const timespec times[] = {old.st_atim, old.st_mtim};
-  ::futimens(writable.number(), times);
+  set_times(writable, old);
 
   const std::uint64_t size = file.cached->size();
   const bool is_resized = std::cmp_not_equal(size, old.st_size);
   if (!is_resized && changed.empty()) return {};
-  ++container_.notes.outside_losses;
 
   std::string loss = "had other content";
   if (is_resized) loss = fmt::format("had {} bytes instead of {}", size, old.st_size);
@@ -159,12 +163,16 @@ Result<> OutsideFiles::restore_file(OutsideFile& file) {
   if (size == 0 && !must_exist && name.status().st_ino == old.st_ino) {
     const struct stat directory = name.directory.status();
     ::unlinkat(name.directory.number(), name.name.c_str(), 0);
-    const timespec kept[] = {directory.st_atim, directory.st_mtim};
-    ::utimensat(name.directory.number(), "", kept, AT_EMPTY_PATH);
+    set_times(name.directory, directory);
     loss = "was gone";
   }
-  container_.notes.damage.push_back(path + " " + loss);
+  note_loss(path, loss);
   return {};
+}
+
+void OutsideFiles::note_loss(const std::string& path, const std::string& loss) {
+  ++container_.notes.outside_losses;
+  container_.notes.damage.push_back(path + " " + loss);
 }
 
 }  // namespace faultline::sim::process

@@ -93,4 +93,9 @@ void touch(const Descriptor& file, Duration wall) {
   if (file) ::utimensat(file.number(), "", times, AT_EMPTY_PATH);
 }
 
+void set_times(const Descriptor& file, const struct stat& status) {
+  const timespec times[] = {status.st_atim, status.st_mtim};
+  if (file) ::utimensat(file.number(), "", times, AT_EMPTY_PATH);
+}
+
 }  // namespace faultline::sim::process

@@ -44,5 +44,7 @@ bool leads_to_host(const Descriptor& file, const struct stat& status);
 /// Sets the times of the last change and access. They are inputs of the program, so they must not
 /// come from the real clock.
 void touch(const Descriptor& file, Duration wall);
+/// The same with the times of `status`.
+void set_times(const Descriptor& file, const struct stat& status);
 
 }  // namespace faultline::sim::process

@@ -327,6 +327,40 @@ TEST_CASE("outside files: one more file does not change what a power loss leaves
   CHECK(outcomes.size() > 2);
 }
 
+TEST_CASE("outside files: a power loss undoes the last changes of names, and reports it", "[ci]") {
+  const std::string changes = R"(
+import sys
+os.mkdir("/tmp/names"); os.chdir("/tmp/names"); os.mkdir("d")
+for name in "a", "b", "d/c": open(name, "w").write(name)
+os.chmod("a", 0o640); os.sync()
+open("empty", "w").close(); os.unlink("a"); os.rename("d/c", "b"); os.rmdir("d")
+)";
+  const std::string prints = R"(
+os.chdir("/tmp/names")
+assert not os.path.exists("a") or os.stat("a").st_mode == 0o100640
+print(*(name + "=" + (open(name).read() if name != "d" else "")
+        for name in ("a", "b", "d", "d/c", "empty") if os.path.exists(name)))
+)";
+  const std::string all = "b=d/c empty=\n";
+  Outcomes outcomes;
+  for (std::uint64_t seed = 1; seed <= 40 && outcomes.size() < 5; ++seed) {
+    PythonServer server(changes, prints, seed);
+    const std::string left = server.after(&sim::World::crash);
+    CHECK((left == all) == (server.machine->notes().outside_losses == 0));
+    outcomes.insert(left);
+  }
+  CHECK(outcomes == Outcomes{"a=a b=b d= d/c=d/c\n", "a=a b=b d= d/c=d/c empty=\n",
+                             "b=b d= d/c=d/c empty=\n", "b=d/c d= empty=\n", all});
+
+  CHECK(PythonServer(changes, prints).after(&sim::World::kill) == all);
+  CHECK(after_power_losses(changes + R"(os.fsync(os.open(".", 0)))", prints) == Outcomes{all});
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    PythonServer idle(changes, prints, seed);
+    idle.world.run_for(35s);
+    CHECK(idle.after(&sim::World::crash) == all);
+  }
+}
+
 TEST_CASE("byte ranges: they agree with a set of single positions") {
   constexpr std::uint64_t size = 40;
   RandomStream random = RandomSource(1).stream("ranges");
