@@ -37,6 +37,7 @@ bool disk_fault_explains(const MetDiskFault& fault, const ProcessFailure& failur
              (fault.is_mapped && points_to_mapping(fault, failure));
     // Nothing shows when a process looks for a file.
     case MetDiskFault::Kind::missing: return !failure.was_ready || names_damage(failure.words);
+    case MetDiskFault::Kind::repaired: return is_reaction || !failure.was_ready;
   }
   return false;
 }

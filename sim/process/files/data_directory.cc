@@ -191,6 +191,7 @@ Outcome DataDirectory::write(const Descriptor& file, std::string bytes,
   scheduler_.read_clocks();
   touch(file, scheduler_.wall());
   met_.replace(status.st_ino, offset, offset + bytes.size());
+  if (offset + bytes.size() > size_before) met_.extend(status.st_ino);
   container_.notes.written_bytes += bytes.size();
   return (flags & O_DSYNC) != 0 ? sync_file(*path, result) : result;
 }
@@ -219,6 +220,7 @@ long DataDirectory::resize(Thread& thread, const Descriptor& file, std::uint64_t
       takes_space ? (*opened)->allocate(size, no_deadline) : (*opened)->truncate(size, no_deadline);
   if (!resized) return fail_change(resized.error(), *path);
   met_.replace(status.st_ino, after, UINT64_MAX);
+  if (std::cmp_greater(after, status.st_size)) met_.extend(status.st_ino);
   return 0;
 }
 

@@ -69,6 +69,7 @@ long DataDirectory::link(Thread& thread, const Descriptor& file, const FileName&
   }
 
   container_.unfinished_change = {};
+  met_.settle_name(*target);
   if (unnamed == nullptr) return 0;
   unnamed->is_unnamed = false;
   unnamed->path = *target;
@@ -141,7 +142,9 @@ long DataDirectory::after_change(Thread& thread, const Result<>& changed, const 
 // Makes the change in the kernel's copy. That fails if the process has ended meanwhile.
 long DataDirectory::finish_change(Thread& thread) {
   const long result = thread.tracee.carry_out();
-  if (result >= 0) container_.unfinished_change = {};
+  if (result < 0) return result;
+  const UnfinishedChange finished = std::exchange(container_.unfinished_change, {});
+  if (!finished.paths.empty()) met_.settle_name(finished.paths.back());
   return result;
 }
 

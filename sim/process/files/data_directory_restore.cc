@@ -150,7 +150,11 @@ Result<> DataDirectory::restore_file(const std::string& path, Restoration& resto
   const bool has_run = exists || container_.notes.written_bytes > 0;
   if (has_fault && has_run && (is_resized || !changed.empty())) {
     for (const auto& [begin, end] : changed) marks[inode].bytes.add(begin, end);
-    if (is_resized && size < old_size) marks[inode].is_shortened = true;
+    if (is_resized && size < old_size) {
+      marks[inode].is_shortened = true;
+      // If the file grows past the lost bytes, they read as zeros.
+      marks[inode].bytes.add(size, old_size);
+    }
   }
   const bool has_rotted = marks.contains(inode) && std::exchange(marks[inode].is_unreported, false);
 

@@ -23,18 +23,28 @@ bool MetFaults::is_damaged(ino_t file, std::uint64_t begin, std::uint64_t end) c
   return found != container_.stored.damage.end() && found->second.bytes.overlaps(begin, end);
 }
 
+void MetFaults::note_damage(ino_t file, const std::string& path, bool is_mapped) {
+  only_short_.erase(file);
+  note(MetDiskFault::Kind::damage, path, 0, is_mapped);
+}
+
 void MetFaults::use(ino_t file, const std::string& path, std::uint64_t begin, std::uint64_t end) {
-  if (is_damaged(file, begin, end)) note(MetDiskFault::Kind::damage, path, 0);
+  if (is_damaged(file, begin, end)) note_damage(file, path, /*is_mapped=*/false);
 }
 
 void MetFaults::map(ino_t file, const std::string& path, std::uint64_t begin, std::uint64_t end) {
-  if (is_damaged(file, begin, end)) note(MetDiskFault::Kind::damage, path, 0, /*is_mapped=*/true);
+  if (is_damaged(file, begin, end)) note_damage(file, path, /*is_mapped=*/true);
 }
 
 void MetFaults::open(ino_t file, const std::string& path) {
   const auto found = container_.stored.damage.find(file);
-  if (found != container_.stored.damage.end() && found->second.is_shortened)
-    note(MetDiskFault::Kind::damage, path, 0);
+  if (found == container_.stored.damage.end() || !found->second.is_shortened) return;
+  const bool is_first =
+      std::ranges::none_of(container_.notes.met_disk_faults, [&](const MetDiskFault& met) {
+        return met.kind == MetDiskFault::Kind::damage && met.path == path;
+      });
+  if (is_first) only_short_[file] = path;
+  note(MetDiskFault::Kind::damage, path, 0);
 }
 
 void MetFaults::miss(const std::string& path) { note(MetDiskFault::Kind::missing, path, 0); }
@@ -43,7 +53,31 @@ void MetFaults::replace(ino_t file, std::uint64_t begin, std::uint64_t end) {
   const auto found = container_.stored.damage.find(file);
   if (found == container_.stored.damage.end()) return;
   found->second.bytes.remove(begin, end);
-  if (begin == 0 && end == UINT64_MAX) found->second.is_shortened = false;
+  if (begin == 0 && end == UINT64_MAX) extend(file);
+}
+
+void MetFaults::extend(ino_t file) {
+  const auto found = container_.stored.damage.find(file);
+  if (found != container_.stored.damage.end()) found->second.is_shortened = false;
+  if (const auto met = only_short_.extract(file)) repair(MetDiskFault::Kind::damage, met.mapped());
+}
+
+void MetFaults::settle_name(const std::string& path) {
+  std::set<std::string>& missing = container_.stored.missing;
+  if (missing.erase(path) > 0) repair(MetDiskFault::Kind::missing, path);
+  const std::string directory = path + "/";
+  auto below = missing.lower_bound(directory);
+  for (; below != missing.end() && below->starts_with(directory); below = missing.erase(below))
+    repair(MetDiskFault::Kind::missing, *below);
+}
+
+// The process may still find that it needs what was lost, so the note changes and does not vanish.
+void MetFaults::repair(MetDiskFault::Kind kind, const std::string& path) {
+  const auto is_repaired = [&](const MetDiskFault& met) {
+    return met.kind == kind && met.path == path;
+  };
+  if (std::erase_if(container_.notes.met_disk_faults, is_repaired) > 0)
+    note(MetDiskFault::Kind::repaired, path, 0);
 }
 
 // A program that tries ever new names on a full disk must not fill the memory.

@@ -5,6 +5,7 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include "base/result.h"
@@ -32,13 +33,21 @@ class MetFaults {
   void miss(const std::string& path);
   /// The process has overwritten or cut off these bytes.
   void replace(ino_t file, std::uint64_t begin, std::uint64_t end);
+  /// The process has made the file longer.
+  void extend(ino_t file);
+  /// The process has made, replaced or removed the name, so nothing at or below it is missing.
+  void settle_name(const std::string& path);
 
  private:
+  void note_damage(ino_t file, const std::string& path, bool is_mapped);
+  void repair(MetDiskFault::Kind kind, const std::string& path);
   void note(MetDiskFault::Kind kind, const std::string& path, int error, bool is_mapped = false);
   bool is_damaged(ino_t file, std::uint64_t begin, std::uint64_t end) const;
 
   const Clock& clock_;
   Container& container_;
+  /// The shortened files of which the process has met nothing but their length.
+  std::map<ino_t, std::string> only_short_;
 };
 
 }  // namespace faultline::sim::process

@@ -20,7 +20,7 @@ namespace faultline::sim::process {
 /// What faults other than a power loss have done to a file of the data directory.
 struct FileDamage {
   ByteRanges bytes{};          // The program has not overwritten them since.
-  bool is_shortened = false;   // It stays so until the program empties the file.
+  bool is_shortened = false;   // It stays so until the program empties or extends the file.
   bool is_unreported = false;  // MachineNotes::damage does not have it yet.
 };
 

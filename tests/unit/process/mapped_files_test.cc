@@ -206,6 +206,47 @@ TEST_CASE("damage: what a lying sync has lost is met by the start that reads it"
   CHECK(kinds_met_by(server) == std::vector{MetKind::damage});
 }
 
+TEST_CASE("damage: a missing file counts only until the server has made it again") {
+  PythonServer server(R"(open("a", "w").close(); os.sync())", R"(
+time.sleep(7)
+open("a", "w").close(); os.rename("a", "b")
+time.sleep(1000)
+)");
+  REQUIRE(server.run().empty());
+  server.world.kill(server.node);
+  server.world.wipe(server.node);
+  server.world.restart(server.node, 1ms);
+  REQUIRE(server.run().empty());
+  CHECK(kinds_met_by(server) == std::vector{MetKind::missing});
+  REQUIRE(server.run().empty());
+  CHECK(kinds_met_by(server) == std::vector{MetKind::repaired});
+  server.after(&sim::World::kill);
+  CHECK(kinds_met_by(server).empty());
+}
+
+TEST_CASE("damage: a shortened file counts only until the server has extended it") {
+  const auto met_after = [](const std::string& step) {
+    PythonServer server(R"(
+file = os.open("a", os.O_CREAT | os.O_RDWR); os.fsync(file)
+time.sleep(7)
+for _ in range(99): os.write(file, b"entry")
+os.fsync(file)
+)",
+                        "file = os.open(\"a\", os.O_RDWR | os.O_APPEND)\n" + step);
+    REQUIRE(server.run().empty());
+    server.world.disk(server.node).lying_sync = {1, 1};
+    server.after(&sim::World::crash);
+    const std::vector<MetKind> first = kinds_met_by(server);
+    server.after(&sim::World::kill);
+    return std::pair(first, kinds_met_by(server));
+  };
+  const std::vector damage{MetKind::damage};
+  CHECK(met_after("") == std::pair(damage, damage));
+  CHECK(met_after(R"(os.write(file, b"x"); os.pread(file, 999, 0))") ==
+        std::pair(std::vector{MetKind::repaired}, std::vector<MetKind>{}));
+  CHECK(met_after("os.ftruncate(file, 999); os.pread(file, 999, 0)").second == damage);
+}
+
 TEST_CASE("unnamed file: a link after a sync gives the whole content or no file") {
   const auto outcomes = [](const std::string& sync) {
     return after_power_losses(R"(

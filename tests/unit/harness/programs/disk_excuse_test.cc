@@ -45,6 +45,12 @@ TEST_CASE("disk excuse: mapped damage can be met at any time, and a missing file
   CHECK_FALSE(is_explained_by(MetKind::missing, {Time(10s), true, false, ""}));
 }
 
+TEST_CASE("disk excuse: a repaired file excuses only the start and a prompt reaction") {
+  CHECK(is_explained_by(MetKind::repaired, {Time(12s), false, false, "the log is too short"}));
+  CHECK(is_explained_by(MetKind::repaired, {Time(10s + 1ms), true, false, "corrupt log"}));
+  CHECK_FALSE(is_explained_by(MetKind::repaired, {Time(12s), true, false, "No such file"}));
+}
+
 TEST_CASE("disk excuse: it needs a fault that was met, and never returns as time passes") {
   RandomStream random(1);
   for (int round = 0; round < 500; ++round) {
@@ -54,7 +60,7 @@ TEST_CASE("disk excuse: it needs a fault that was met, and never returns as time
     failure.words = random.chance({1, 2}) ? "corrupt: No space left on device" : "a bug";
     CHECK(explaining_fault({}, failure) == nullptr);
 
-    const auto kind = static_cast<MetKind>(random.below(3));
+    const auto kind = static_cast<MetKind>(random.below(4));
     const bool was_explained = is_explained_by(kind, failure);
     failure.at += random.between(Duration{}, Duration(1s));
     CHECK((was_explained || !is_explained_by(kind, failure)));
