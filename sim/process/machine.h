@@ -99,7 +99,7 @@ struct Exit {
 /// A fault of the disk that has reached a process. What a power loss does to unsynced data is none.
 struct MetDiskFault {
   enum class Kind : std::uint8_t {
-    error,     // A call has failed with `error`, or statfs() has shown a full disk.
+    error,     // A call or a mapped page has failed with `error`, or statfs() showed no space.
     damage,    // The process has read, mapped or sent damaged bytes, or opened a shortened file.
     missing,   // A lying sync or a replaced disk has taken the file, and it is still missing.
     repaired,  // It had met a missing or shortened file, and made or extended it at `last`.

@@ -254,7 +254,10 @@ bool Supervisor::serve_call(Thread& thread) {
     return true;
   }
 
-  if (const long* result = std::get_if<long>(&*outcome)) thread.tracee.finish(*result);
+  if (const long* result = std::get_if<long>(&*outcome)) {
+    if (!is_interruption(*result)) handlers_.data.after_call(thread);
+    thread.tracee.finish(*result);
+  }
   thread.call.reset();
   // End the turn if a signal is pending for another thread. If the sender ran first, it would
   // receive the signal itself.
@@ -315,6 +318,7 @@ void Supervisor::run_to_next_stop(Thread& thread) {
   const auto counter = static_cast<std::uint64_t>(scheduler_.monotonic().count());
   if (signal == SIGSEGV && thread.tracee.emulate_counter_read(counter))
     return scheduler_.charge_clock_read();
+  if (signal == SIGBUS) handlers_.data.on_bus_error(thread);
   thread.signal = signal;
 }
 

@@ -216,9 +216,12 @@ long DataDirectory::resize(Thread& thread, const Descriptor& file, std::uint64_t
   const std::uint64_t after =
       takes_space ? std::max(size, static_cast<std::uint64_t>(status.st_size)) : size;
   container_.unfinished_change = {.file = status.st_ino, .size_min = after, .size_max = after};
+  const std::unique_ptr<CachedFile> cached = cache_->find_cached(*path);
+  const bool cuts_unreadable_page = cached && cached->readable_bytes(after, 1) == 0;
   const Result<> resized =
       takes_space ? (*opened)->allocate(size, no_deadline) : (*opened)->truncate(size, no_deadline);
   if (!resized) return fail_change(resized.error(), *path);
+  if (cuts_unreadable_page) load_last_page(file, *cached);
   met_.replace(status.st_ino, after, UINT64_MAX);
   if (std::cmp_greater(after, status.st_size)) met_.extend(status.st_ino);
   return 0;

@@ -24,6 +24,7 @@
 #include "runtime/env.h"
 #include "runtime/sync.h"
 #include "sim/process/files/byte_ranges.h"
+#include "sim/process/files/mapped_parts.h"
 #include "sim/process/files/met_faults.h"
 #include "sim/process/files/outside_files.h"
 #include "sim/process/files/paths.h"
@@ -92,6 +93,14 @@ class DataDirectory {
   /// Gives the simulated disk all that the program has stored through mappings.
   void collect_all();
 
+  // --- data_directory_guards.cc ---
+  // These two do not suspend.
+
+  /// Call it before the thread's call returns a result.
+  void after_call(Thread& thread);
+  /// Call it when the thread has stopped for SIGBUS.
+  void on_bus_error(const Thread& thread);
+
   // --- data_directory_names.cc ---
   // Each function carries out the thread's call. For a name in the data directory, it changes the
   // simulated disk first.
@@ -115,8 +124,9 @@ class DataDirectory {
     std::shared_ptr<CachedFile> cached;  // The fiber of a sync shares it.
     bool is_unnamed = false;
     ByteRanges mapped{};
-    bool may_become_writable = false;  // A shared mapping was made from a writable descriptor.
-    bool is_writable = false;          // Only such a file has to be compared.
+    bool may_become_writable = false;   // A shared mapping was made from a writable descriptor.
+    bool is_writable = false;           // Only such a file has to be compared.
+    std::set<std::uint64_t> guarded{};  // The offsets of its mapped pages that are unreadable.
   };
   struct SyncedRange {
     std::shared_ptr<CachedFile> file;
@@ -157,6 +167,13 @@ class DataDirectory {
   /// Requires: all `bits` are in one page.
   void show(std::span<const FlippedBit> bits);
 
+  // data_directory_guards.cc
+  /// Leaves guards on exactly the unreadable pages in that range of addresses.
+  void update_guards(Thread& thread, Address address, std::size_t size);
+  void join_mapping(Thread& thread, Address address, std::size_t size);
+  static void remap(Thread& thread, const FollowedFile& file, const MappedPart& part);
+  static void load_last_page(const Descriptor& file, const CachedFile& cached);
+
   // data_directory_names.cc
   long after_change(Thread& thread, const Result<>& changed, const std::string& path,
                     bool is_to_exist);
@@ -186,6 +203,9 @@ class DataDirectory {
   /// Where any process has mapped such a file. So most calls need not read /proc.
   ByteRanges mapped_addresses_;
   std::optional<Time> uncollected_since_;  // The first turn after the last periodic collection.
+  bool has_guards_ = false;                // This start has made one.
+  std::uint64_t repaired_pages_ = 0;       // The guarded pages that have become readable.
+  std::map<pid_t, std::uint64_t> repaired_pages_of_;  // That count at each process's last call.
   TaskGroup syncs_;
 };
 

@@ -5,11 +5,8 @@
 // whose result depends on them, once a second, and when the program ends in any way. It follows
 // files and not addresses, so munmap(), close(), fork() and exit need no handling.
 #include <sys/mman.h>
-#include <sys/sysmacros.h>
 
 #include <algorithm>
-#include <cstdio>
-#include <fstream>
 #include <vector>
 
 #include "sim/process/files/data_directory.h"
@@ -20,45 +17,6 @@ namespace {
 
 // A power loss can leave a mapped page in any of the states that were collected.
 constexpr Duration collection_interval = 1s;
-
-/// The part of a mapping that lies in a range of addresses.
-struct MappedPart {
-  dev_t device = 0;
-  ino_t inode = 0;
-  std::string path;
-  bool is_shared = false;
-  std::uint64_t begin = 0;  // These two are positions in the file.
-  std::uint64_t end = 0;
-};
-
-// The format is that of proc_pid_maps(5).
-std::vector<MappedPart> mapped_parts(const Thread& thread, Address address, std::size_t size) {
-  std::vector<MappedPart> parts;
-  std::ifstream lines("/proc/" + std::to_string(thread.tracee.id()) + "/maps");
-  for (std::string line; std::getline(lines, line);) {
-    Address low = 0;
-    Address high = 0;
-    char sharing = 0;
-    std::uint64_t offset = 0;
-    unsigned device_major = 0;
-    unsigned device_minor = 0;
-    ino_t inode = 0;
-    int path_begin = 0;
-    if (std::sscanf(line.c_str(), "%lx-%lx %*3c%c %lx %x:%x %lu %n", &low, &high, &sharing, &offset,
-                    &device_major, &device_minor, &inode, &path_begin) != 7)
-      continue;
-    if (low >= address + size) break;
-    if (high <= address || inode == 0) continue;
-
-    parts.push_back({.device = makedev(device_major, device_minor),
-                     .inode = inode,
-                     .path = line.substr(static_cast<std::size_t>(path_begin)),
-                     .is_shared = sharing == 's',
-                     .begin = offset + (std::max(low, address) - low),
-                     .end = offset + (std::min(high, address + size) - low)});
-  }
-  return parts;
-}
 
 std::uint64_t whole_pages(std::uint64_t size) {
   constexpr std::uint64_t page = CachedFile::page_bytes;
@@ -117,6 +75,8 @@ Outcome DataDirectory::mmap(Thread& thread, Address, std::size_t size, int prote
 
   const auto address = static_cast<Address>(result);
   mapped_addresses_.add(address, address + whole_pages(size));
+  if (mapped->cached->readable_bytes(begin, size) < size)
+    update_guards(thread, address, whole_pages(size));
   return result;
 }
 
@@ -135,12 +95,18 @@ Outcome DataDirectory::mprotect(Thread& thread, Address address, std::size_t siz
   return Native{};
 }
 
-Outcome DataDirectory::mremap(Thread& thread, Address address, std::size_t, std::size_t size) {
+Outcome DataDirectory::mremap(Thread& thread, Address address, std::size_t old_size,
+                              std::size_t size) {
   if (!mapped_addresses_.overlaps(address, address + 1)) return Native{};
+  if (has_guards_) join_mapping(thread, address, whole_pages(old_size));
   const long result = thread.tracee.carry_out();
-  if (result < 0) return result;
+  if (result < 0) {
+    update_guards(thread, address, whole_pages(old_size));
+    return result;
+  }
 
   const auto moved = static_cast<Address>(result);
+  update_guards(thread, moved, whole_pages(size));
   for (const MappedPart& part : mapped_parts(thread, moved, whole_pages(size))) {
     FollowedFile* file = followed(part.device, part.inode);
     if (file == nullptr) continue;

@@ -86,6 +86,14 @@ pid_t Tracee::new_thread() const {
   return static_cast<pid_t>(id);
 }
 
+std::optional<Address> Tracee::fault_address() const {
+  siginfo_t signal{};
+  // A signal that a process has sent has no positive code (sigaction(2)).
+  if (::ptrace(PTRACE_GETSIGINFO, id_, nullptr, &signal) != 0 || signal.si_code <= 0)
+    return std::nullopt;
+  return reinterpret_cast<Address>(signal.si_addr);
+}
+
 bool Tracee::emulate_counter_read(std::uint64_t counter) {
   const std::uint32_t code = get<std::uint32_t>(registers_.instruction_pointer()).value_or(0);
   if (!registers_.emulate_counter_read(code, counter)) return false;

@@ -67,6 +67,8 @@ class Tracee {
   int await() const;
   /// Returns the id of the thread whose creation caused this stop.
   pid_t new_thread() const;
+  /// Returns the address whose access has raised the signal for which the thread has stopped.
+  std::optional<Address> fault_address() const;
   Address stack_pointer() const { return registers_.stack_pointer(); }
   /// As Registers::emulate_counter_read(), for the instruction at which the thread has stopped.
   bool emulate_counter_read(std::uint64_t counter);

@@ -43,6 +43,30 @@ std::vector<MetKind> kinds_met_by(const PythonServer& server) {
   return kinds;
 }
 
+// Runs `steps` in a start at which the second of the three pages of the file is unreadable.
+// touch() reads a byte in a child process, and prints it or the signal that ends the child.
+std::pair<std::string, std::vector<MetKind>> with_unreadable_page(const std::string& steps) {
+  PythonServer server(R"(
+file = os.open("a", os.O_CREAT | os.O_RDWR)
+os.write(file, b"o" * 12288); os.fsync(file)
+time.sleep(7)
+os.pwrite(file, b"n" * 4096, 4096); os.fsync(file)
+)",
+                      R"(
+import mmap, _signal
+file = os.open("a", os.O_RDWR)
+def touch(*offsets):
+  for at in offsets:
+    if os.fork() == 0: os._exit(pages[at])
+    end = os.waitstatus_to_exitcode(os.wait()[1])
+    print("SIGBUS" if end == -_signal.SIGBUS else repr(chr(end)), end=" ")
+)" + steps + "\nprint()");
+  REQUIRE(server.run().empty());
+  server.world.disk(server.node).latent_error = {1, 1};
+  const std::string printed = server.after(&sim::World::crash);
+  return {printed, kinds_met_by(server)};
+}
+
 // The supervisor runs on the test's thread. Returns: 0 if the kernel does not count.
 std::uint64_t bytes_read_by_supervisor() {
   std::string name;
@@ -245,6 +269,40 @@ os.fsync(file)
   CHECK(met_after(R"(os.write(file, b"x"); os.pread(file, 999, 0))") ==
         std::pair(std::vector{MetKind::repaired}, std::vector<MetKind>{}));
   CHECK(met_after("os.ftruncate(file, 999); os.pread(file, 999, 0)").second == damage);
+}
+
+TEST_CASE(
+    "unreadable page: an access through a mapping raises SIGBUS, and is an error of the disk") {
+  const std::string map =
+      GENERATE("pages = mmap.mmap(file, 0)", "pages = mmap.mmap(file, 0, mmap.MAP_PRIVATE)",
+               R"(pages = mmap.mmap(os.open("a", 0), 0, prot=mmap.PROT_READ))",
+               "pages = mmap.mmap(file, 0); pages.resize(1 << 20); pages.flush()");
+  CAPTURE(map);
+  const auto [printed, met] = with_unreadable_page(map + "\ntouch(4095, 4096, 8191, 8192)");
+  CHECK(printed == "'o' SIGBUS SIGBUS 'o' \n");
+  CHECK(std::ranges::contains(met, MetKind::error));
+}
+
+TEST_CASE("unreadable page: SIGBUS past the end of the file is no error of the disk") {
+  const auto [printed, met] =
+      with_unreadable_page("pages = mmap.mmap(file, 0); os.ftruncate(file, 8192); touch(8192)");
+  CHECK(printed == "SIGBUS \n");
+  CHECK_FALSE(std::ranges::contains(met, MetKind::error));
+}
+
+TEST_CASE("unreadable page: a mapping shows it again after it is overwritten or cut") {
+  const std::string map = "pages = mmap.mmap(file, 0); touch(4096)\n";
+  CHECK(with_unreadable_page(map + R"(
+os.pwrite(file, b"x" * 4096, 4096); touch(4096)
+pages[4097] = ord("y"); print(os.pread(file, 2, 4096), end="")
+)")
+            .first == "SIGBUS 'x' b'xy'\n");
+  CHECK(with_unreadable_page(map + "os.ftruncate(file, 5000); touch(4096)").first ==
+        "SIGBUS 'n' \n");
+  CHECK(with_unreadable_page(map + R"(
+os.closerange(3, 99); os.pwrite(os.open("a", os.O_WRONLY), b"x" * 4096, 4096); touch(4096)
+)")
+            .first == "SIGBUS 'x' \n");
 }
 
 TEST_CASE("unnamed file: a link after a sync gives the whole content or no file") {
