@@ -21,6 +21,7 @@
 #include "broker/client/kept_connection.h"
 #include "broker/client/metadata.h"
 #include "broker/client/observed_call.h"
+#include "broker/client/response_codes.h"
 #include "runtime/backoff.h"
 #include "runtime/sync.h"
 
@@ -84,6 +85,9 @@ class Cluster {
     ClientResult<ResponseTo<Request>> response = connection->call(request, options);
     if constexpr (requires { response->throttle_time_ms; }) {
       if (response) note_throttle(id, response->throttle_time_ms);
+    }
+    if constexpr (is_partition_read(Request::api_key)) {
+      if (response && config_.observer) report_read_errors(*response, config_.observer);
     }
     return response;
   }

@@ -82,6 +82,7 @@ class Coordinator {
       return response;
     }
     const protocol::ErrorCode code = error_of(*response);
+    if constexpr (has_codes_of_parts(Request::api_key)) observe_parts(*response, observed, code);
     observed.code = code;
     cluster_.observe(observed);
     if (code != protocol::ErrorCode::none) return refused(Request::api_key, code);
@@ -116,6 +117,15 @@ class Coordinator {
       call.producer_epoch = request.producer_epoch;
     }
     return call;
+  }
+
+  template <class Response>
+  void observe_parts(const Response& response, ObservedCall call, protocol::ErrorCode result) {
+    call.is_additional = true;
+    for_each_part(response, [&](const auto& part) {
+      call.code = part.error_code;
+      if (call.code != protocol::ErrorCode::none && call.code != result) cluster_.observe(call);
+    });
   }
 
   static void reach_probe_of(protocol::ApiKey api, std::int32_t broker);

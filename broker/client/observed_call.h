@@ -11,6 +11,13 @@
 
 namespace faultline::client {
 
+/// The place of a code in its response. The same code has another meaning in each.
+enum class ErrorField : std::uint8_t {
+  usual,
+  session,          // The code of a whole Fetch, ShareFetch or ShareAcknowledge.
+  acknowledgement,  // The code of a partition's acknowledgements in the last two.
+};
+
 /// A request to a coordinator is reported when it is sent, and again when its response arrives. Any
 /// other request is reported only for each error code in its response.
 struct ObservedCall {
@@ -21,8 +28,9 @@ struct ObservedCall {
   bool joins = false;   // The client asks for a new membership of a group.
   bool leaves = false;  // A heartbeat ends the membership.
   bool aborts = false;  // Applies to EndTxn.
-  /// The code is that of a whole ShareFetch or ShareAcknowledge, and not of one partition.
-  bool is_of_session = false;
+  ErrorField field = ErrorField::usual;
+  /// A coordinator's response has this code besides the call's result, which is reported next.
+  bool is_additional = false;
   /// Applies to Produce and EndTxn. It is 0 for a producer without transactions.
   std::int16_t transaction_version = 0;
   /// These two apply to the requests of a transaction that go to a coordinator.

@@ -52,7 +52,6 @@ void ask(Cluster& cluster, std::int32_t broker, const std::vector<Wanted>& wante
       const auto slot = found.find({topic.name, said.partition_index});
       if (slot == found.end()) continue;
       if (said.error_code != ErrorCode::none) {
-        cluster.observe({protocol::ApiKey::list_offsets, said.error_code});
         slot->second = ClientError(said.error_code, to_string(slot->first));
       } else {
         slot->second = FoundOffset{said.offset, said.timestamp, said.leader_epoch};

@@ -228,8 +228,6 @@ void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked) {
 /// position changed during the request.
 void Consumer::accept(std::int32_t broker, const Asked& asked,
                       const FetchResponse::Topic::Partition& said) {
-  if (said.error_code != ErrorCode::none)
-    cluster_.observe({protocol::ApiKey::fetch, said.error_code});
   Partition* partition = still_asked(asked.partition, asked.assignment);
   if (partition == nullptr || partition->target.has_value() ||
       partition->position != asked.position)

@@ -217,9 +217,6 @@ ClientResult<> ShareConsumer::call(Link& link, Request& request, ShareExchange e
 
   const auto response = cluster_.call(exchange.broker, request,
                                       {.broker_may_wait = config_.fetch_wait_max}, Lane::fetch);
-  if (response && response->error_code != ErrorCode::none)
-    cluster_.observe(
-        {.api = Request::api_key, .code = response->error_code, .is_of_session = true});
   const ClientResult<> ended = response ? link.session.end(exchange, *response) : response.error();
   if (!ended) exchange.error = ClientError(ended.error()).indefinite_if(response.has_value());
   if (config_.on_ended) config_.on_ended(exchange);
@@ -260,7 +257,6 @@ ClientResult<> ShareConsumer::conclude(Link& link, ShareExchange& exchange) {
   for (auto& [id, part] : exchange.parts) {
     for (AcquiredRecord& record : part.records) acquired_.push_back(std::move(record));
     if (part.fetch_error != ErrorCode::none) {
-      cluster_.observe({protocol::ApiKey::share_fetch, part.fetch_error});
       const std::string& why = part.fetch_error_message;
       fetched = ClientError(part.fetch_error,
                             to_string(part.partition) + (why.empty() ? "" : ": " + why));

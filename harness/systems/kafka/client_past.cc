@@ -6,6 +6,7 @@ namespace faultline::harness {
 
 void ClientPast::note(const client::ObservedCall& call, Time now) {
   using protocol::ErrorCode;
+  if (call.is_additional) return;
   if (!call.code && !call.is_withdrawn) return note_request(call, now);
   const auto request = in_flight_.extract(call.api);
   if (request.empty()) return;

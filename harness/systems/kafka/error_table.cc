@@ -35,6 +35,17 @@ class ErrorTable {
   using enum protocol::ErrorCode;
   using enum ErrorCause;
 
+  struct Place {
+    // NOLINTNEXTLINE(google-explicit-constructor): most requests have only the usual field
+    Place(ApiKey request, client::ErrorField where = client::ErrorField::usual)
+        : api(request), field(where) {}
+
+    ApiKey api;
+    client::ErrorField field;
+  };
+  static Place session_of(ApiKey api) { return {api, client::ErrorField::session}; }
+  static Place acknowledgement_in(ApiKey api) { return {api, client::ErrorField::acknowledgement}; }
+
   static Injection refused(protocol::Version since = 0, bool Traits::* needs = nullptr) {
     return ErrorInjection{ErrorEffect::refused, since, needs};
   }
@@ -45,17 +56,17 @@ class ErrorTable {
     return ErrorInjection{ErrorEffect::either, since, needs};
   }
 
-  void retries(ApiKey api, Codes codes, const Injection& injection = {}) {
+  void retries(Place place, Codes codes, const Injection& injection = {}) {
     for (const auto code : codes)
-      rows.push_back({api, code, ClientReaction::retries, {}, injection});
+      rows.push_back({place.api, code, ClientReaction::retries, {}, injection, place.field});
   }
-  void recovers(ApiKey api, Codes codes, const Injection& injection = {}) {
+  void recovers(Place place, Codes codes, const Injection& injection = {}) {
     for (const auto code : codes)
-      rows.push_back({api, code, ClientReaction::recovers, {}, injection});
+      rows.push_back({place.api, code, ClientReaction::recovers, {}, injection, place.field});
   }
-  void ends(ApiKey api, Codes codes, const Causes& causes, const Injection& injection = {}) {
+  void ends(Place place, Codes codes, const Causes& causes, const Injection& injection = {}) {
     for (const auto code : codes)
-      rows.push_back({api, code, ClientReaction::ends, causes, injection});
+      rows.push_back({place.api, code, ClientReaction::ends, causes, injection, place.field});
   }
 
   /// Adds the retriable errors of a coordinator. The request may take effect despite an error,
@@ -112,8 +123,10 @@ class ErrorTable {
 
     retries(ApiKey::fetch, {unknown_leader_epoch}, carried_out(9));
     retries(ApiKey::fetch, {unknown_topic_id}, carried_out(13));
-    retries(ApiKey::fetch, {fetch_session_id_not_found, invalid_fetch_session_epoch},
+    retries(session_of(ApiKey::fetch), {fetch_session_id_not_found, invalid_fetch_session_epoch},
             carried_out(7, &Traits::has_fetch_session));
+    // In Kafka 3.3.1 this error of one partition can fail a whole fetch that waits.
+    retries(session_of(ApiKey::fetch), {offset_out_of_range});
     retries(ApiKey::fetch, {replica_not_available, fenced_leader_epoch, offset_not_available,
                             inconsistent_topic_id});
     recovers(ApiKey::fetch, {offset_out_of_range}, carried_out());
@@ -197,12 +210,19 @@ class ErrorTable {
   // A broker counts each request of a session, so only an error that ends the session can refuse
   // one. And it locks no records for a fetch that fails, so `app` gives a ShareFetch no other.
   void add_share_requests() {
-    retries(ApiKey::share_acknowledge, {not_leader_or_follower, coordinator_not_available},
-            carried_out());
+    retries(acknowledgement_in(ApiKey::share_acknowledge),
+            {not_leader_or_follower, coordinator_not_available}, carried_out());
     for (const ApiKey api : {ApiKey::share_fetch, ApiKey::share_acknowledge}) {
-      retries(api, {share_session_not_found, invalid_share_session_epoch},
+      retries(session_of(api), {share_session_not_found, invalid_share_session_epoch},
               refused(0, &Traits::has_fetch_session));
-      retries(api, {share_session_limit_reached});
+      retries(session_of(api), {share_session_limit_reached});
+      ends(session_of(api), {unsupported_version}, {awaits_upgrade});
+
+      retries(acknowledgement_in(api), {share_session_not_found, invalid_share_session_epoch});
+      // The records are delivered again. Their lock may have ended, a leader that has loaded its
+      // state again may know no such offsets, and Kafka's leader passes on that a group is gone.
+      recovers(acknowledgement_in(api),
+               {invalid_record_state, invalid_request, group_id_not_found});
     }
     retries(ApiKey::share_fetch,
             {not_leader_or_follower, replica_not_available, kafka_storage_error,
@@ -211,9 +231,7 @@ class ErrorTable {
     ends(ApiKey::share_fetch, {corrupt_message}, {damaged_log});
 
     add_heartbeat(ApiKey::share_group_heartbeat);
-    for (const ApiKey api :
-         {ApiKey::share_group_heartbeat, ApiKey::share_fetch, ApiKey::share_acknowledge})
-      ends(api, {unsupported_version}, {awaits_upgrade});
+    ends(ApiKey::share_group_heartbeat, {unsupported_version}, {awaits_upgrade});
   }
 
   void add_transaction_requests() {
@@ -260,7 +278,7 @@ enum class UnlistedCodes : std::uint8_t {
 
 UnlistedCodes unlisted_codes_of(const client::ObservedCall& call) {
   using enum protocol::ApiKey;
-  if (call.is_of_session || call.leaves) return UnlistedCodes::retriable;
+  if (call.field != client::ErrorField::usual || call.leaves) return UnlistedCodes::retriable;
   switch (call.api) {
     case produce:
       return call.transaction_version == 0 ? UnlistedCodes::harmless : UnlistedCodes::retriable;
@@ -315,7 +333,9 @@ std::optional<std::string> mistake_in_response(const client::ObservedCall& call,
   const auto mistake = [&](std::string_view why) {
     const bool is_in_transaction = call.transaction_version > 0;
     return fmt::format(
-        "{}{} got {}, which {}", to_string(call.api),
+        "{}{}{} got {}, which {}",
+        call.field == client::ErrorField::acknowledgement ? "an acknowledgement in " : "",
+        to_string(call.api),
         is_in_transaction ? fmt::format(" in a transaction of version {}", call.transaction_version)
                           : "",
         to_string(code), why);
@@ -324,8 +344,9 @@ std::optional<std::string> mistake_in_response(const client::ObservedCall& call,
       unlisted == UnlistedCodes::retriable ? "no retry cures" : "ends the Java client";
 
   const std::span<const ErrorRule> rules = error_rules();
-  const auto rule = std::ranges::find_if(
-      rules, [&](const ErrorRule& one) { return one.api == call.api && one.code == code; });
+  const auto rule = std::ranges::find_if(rules, [&](const ErrorRule& one) {
+    return one.api == call.api && one.code == code && one.field == call.field;
+  });
   if (rule != rules.end()) {
     if (rule->reaction != ClientReaction::ends || std::ranges::any_of(rule->causes, holds))
       return std::nullopt;

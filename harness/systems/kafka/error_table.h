@@ -7,8 +7,12 @@
 // lists (KIP-890, "Compatibility"), which were shorter up to release 3.3.1.
 // Sources, in Kafka 4.4.0 and 3.3.1: the response handlers of AbstractCoordinator,
 // ConsumerCoordinator, AbstractHeartbeatRequestManager, CommitRequestManager, FetchCollector,
-// ShareFetchCollector, OffsetFetcherUtils, Metadata, Sender and TransactionManager. For the
-// effects: ReplicaManager and the two coordinators.
+// FetchSessionHandler, ShareFetchCollector, ShareSessionHandler, ShareConsumeRequestManager,
+// OffsetFetcherUtils, Metadata, Sender and TransactionManager. For the effects: ReplicaManager,
+// SharePartition and the two coordinators.
+//
+// The table leaves out what cannot end that client: administrative requests, ApiVersions, and the
+// codes of Metadata other than a topic's.
 #pragma once
 
 #include <cstdint>
@@ -78,6 +82,7 @@ struct ErrorRule {
   /// It is unset for a code that `app` does not inject. A leader change, for example, causes
   /// FENCED_LEADER_EPOCH for real.
   std::optional<ErrorInjection> injection;
+  client::ErrorField field = client::ErrorField::usual;
 };
 
 /// For each kind of request, the usual code comes first.

@@ -40,7 +40,7 @@ bool checks_linearizability(const Scenario& scenario) {
 
 EndReader::Options end_reader_options(RunState& state) {
   EndReader::Options options{
-      .cluster = state.cluster_config(std::string(end_reader_name), state.own_timeout() / 2),
+      .cluster = state.observed_config(std::string(end_reader_name), state.own_timeout() / 2),
       .brokers = {},
       .partitions = {},
       .fetched = {},

@@ -176,12 +176,18 @@ client::ClusterConfig RunState::cluster_config(const std::string& client_id,
   return config;
 }
 
-client::ClusterConfig RunState::application_config(const std::string& client_id,
-                                                   Duration request_timeout) {
+client::ClusterConfig RunState::observed_config(const std::string& client_id,
+                                                Duration request_timeout) {
   client::ClusterConfig config = cluster_config(client_id, request_timeout);
   config.observer = [this, client_id](const client::ObservedCall& call) {
     observe(client_id, call);
   };
+  return config;
+}
+
+client::ClusterConfig RunState::application_config(const std::string& client_id,
+                                                   Duration request_timeout) {
+  client::ClusterConfig config = observed_config(client_id, request_timeout);
   if (spec.old_versions)
     sample_versions(config.connection, client_source(client_id).stream("versions"));
 

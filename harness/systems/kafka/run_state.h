@@ -109,6 +109,8 @@ struct RunState : WorkloadState {
   void observe(const std::string& node, const client::ObservedCall& call);
   client::ClusterConfig cluster_config(const std::string& client_id,
                                        Duration request_timeout) const override;
+  /// Like cluster_config(), for a client whose calls go to observe().
+  client::ClusterConfig observed_config(const std::string& client_id, Duration request_timeout);
   client::ClusterConfig application_config(const std::string& client_id,
                                            Duration request_timeout) override;
   bool lists(protocol::ApiKey request) const override { return view->lists(request); }

@@ -190,9 +190,9 @@ def serve(client):
             for request in frames(client):
                 broker.sendall(request)
                 response = next(responses, b"")
-                if request[5] == KEY and response[13:15] == bytes([0, OLD]) and left:
+                if request[5] == KEY and response[AT:AT + 2] == bytes([0, OLD]) and left:
                     left.pop()
-                    response[14] = NEW
+                    response[AT + 1] = NEW
                 client.sendall(response)
     except OSError: pass
 listener = socket.create_server(("", 9092))
@@ -201,8 +201,9 @@ while True:
 """
 
 
-def behind_proxy(key, new, old=0):
+def behind_proxy(key, new, old=0, at=13):
     proxy = PROXY.replace("KEY", str(key)).replace("OLD", str(old)).replace("NEW", str(new))
+    proxy = proxy.replace("AT", str(at))
     listeners = "--set listeners=PLAINTEXT://{{name}}:9094,CONTROLLER://{{name}}:9093"
     listeners += " --set advertised.listeners=PLAINTEXT://{{name}}:9092"
     return brokers.cluster(before=f"python3 -S -c '{proxy}' &", options=listeners)
@@ -223,6 +224,31 @@ def test_an_error_that_would_end_a_java_client_is_a_failure_of_its_request(key, 
     scenario = brokers.saved(clients + behind_proxy(key, code))
     result = brokers.run(LIVENESS if variant else VALID, scenario, "--json")
     assert not variant or json.dumps(f"fatal-error/{variant}") in result.stdout
+
+
+# The code of a whole response is at byte 13, and that of the first acknowledgement at byte 42.
+@pytest.mark.parametrize(
+    "key, at, code, variant",
+    [
+        (1, 13, 42, "Fetch/INVALID_REQUEST"),
+        (1, 13, 2, None),
+        (79, 42, 124, "ShareAcknowledge/FENCED_STATE_EPOCH"),
+        (79, 42, 6, None),
+    ],
+)
+def test_each_error_field_of_a_read_has_its_own_rules(key, at, code, variant):
+    reader = 'consumer = [{ name = "reader" }]'
+    if key == 79:
+        reader = 'share_group = [{ name = "workers", piggyback = 0 }]'
+    scenario = brokers.saved(brokers.CLIENTS + reader + behind_proxy(key, code, at=at))
+    result = brokers.run(LIVENESS if variant else VALID, scenario, "--json")
+    assert not variant or json.dumps(f"fatal-error/{variant}") in result.stdout
+
+
+def test_the_errors_of_the_final_reader_are_checked_too():
+    scenario = brokers.saved(brokers.CLIENTS + behind_proxy(23, 29, at=22))
+    result = brokers.run(LIVENESS, scenario, "--json")
+    assert "fatal-error/OffsetForLeaderEpoch/TOPIC_AUTHORIZATION_FAILED" in result.stdout
 
 
 # Our broker responds INVALID_REQUEST to the UnregisterBroker of a live broker, and Kafka NONE.

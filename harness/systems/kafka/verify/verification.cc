@@ -332,7 +332,9 @@ bool Verification::note_log_start(const TopicPartition& partition, FinalRead& re
 
 FinalRead Verification::read_to_end() {
   FinalRead result{.unread = recording_.partitions_of({})};
-  FinalReader reader(recording_.env, recording_, "final-reader", senders_++, result.last_error);
+  FinalReader reader(recording_.env, recording_, "final-reader", senders_++,
+                     recording_.cluster_config("final-reader", recording_.own_timeout()),
+                     result.last_error);
   const Clock& clock = recording_.env.clock;
   const Time give_up = after(clock.now(), plan_.wait_max);
   do {

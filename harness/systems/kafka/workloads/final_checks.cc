@@ -42,7 +42,7 @@ bool may_forget_log_start(const RunState& state) {
 FinalChecks::FinalChecks(Env& env, RunState& state)
     : env_(env),
       state_(state),
-      cluster_(env, state.cluster_config("final-reader", state.own_timeout()), "survey") {}
+      cluster_(env, state.observed_config("final-reader", state.own_timeout()), "survey") {}
 
 Time FinalChecks::soon() const { return after(env_.clock.now(), state_.attempt_timeout()); }
 

@@ -28,9 +28,10 @@ Duration final_fetch_wait(const WorkloadState& state) {
   return partitions * longest <= all_waits ? longest : 1ms;
 }
 
-client::ConsumerConfig final_consumer_config(const WorkloadState& state) {
+client::ConsumerConfig final_consumer_config(const WorkloadState& state,
+                                             const client::ClusterConfig& cluster) {
   client::ConsumerConfig config;
-  config.cluster = state.cluster_config("final-reader", state.own_timeout());
+  config.cluster = cluster;
   config.offset_reset = client::OffsetReset::none;
   config.fetch_wait_max = final_fetch_wait(state);
   if (!transactional_ids(state.scenario).empty())
@@ -38,9 +39,10 @@ client::ConsumerConfig final_consumer_config(const WorkloadState& state) {
   return config;
 }
 
-client::ProducerConfig final_producer_config(const WorkloadState& state) {
+client::ProducerConfig final_producer_config(const WorkloadState& state,
+                                             const client::ClusterConfig& cluster) {
   client::ProducerConfig config;
-  config.cluster = state.cluster_config("final-reader", state.own_timeout());
+  config.cluster = cluster;
   config.delivery_timeout = state.attempt_timeout();
   config.block_max = state.attempt_timeout();
   if (!state.lists(protocol::ApiKey::init_producer_id)) config.idempotence = false;
@@ -50,14 +52,15 @@ client::ProducerConfig final_producer_config(const WorkloadState& state) {
 }  // namespace
 
 FinalReader::FinalReader(Env& env, WorkloadState& state, const std::string& client,
-                         std::uint32_t number, std::string& last_error)
+                         std::uint32_t number, const client::ClusterConfig& cluster,
+                         std::string& last_error)
     : env_(env),
       state_(state),
       number_(number),
       process_(state.new_process(client)),
       last_error_(last_error),
-      consumer_(env, final_consumer_config(state), "final"),
-      producer_(env, final_producer_config(state), "final") {
+      consumer_(env, final_consumer_config(state, cluster), "final"),
+      producer_(env, final_producer_config(state, cluster), "final") {
   if (state.lists(protocol::ApiKey::init_producer_id))
     state.idempotent_processes.push_back(process_);
   state.name_sender(number, client);

@@ -21,7 +21,7 @@ class FinalReader {
   /// `number` distinguishes the client's records from the producers' records. The reason why an
   /// attempt has failed goes to `last_error`.
   FinalReader(Env& env, WorkloadState& state, const std::string& client, std::uint32_t number,
-              std::string& last_error);
+              const client::ClusterConfig& cluster, std::string& last_error);
   virtual ~FinalReader() = default;
 
   /// Suspends for one attempt, and returns whether it has succeeded. Several fibers may write.

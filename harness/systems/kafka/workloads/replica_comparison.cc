@@ -31,7 +31,7 @@ class ReplicaComparison {
   ReplicaComparison(Env& env, RunState& state, TopicPartition partition)
       : state_(state),
         partition_(std::move(partition)),
-        cluster_(env, state.cluster_config("replica-reader", state.own_timeout()),
+        cluster_(env, state.observed_config("replica-reader", state.own_timeout()),
                  to_string(partition_)) {}
 
   // A follower learns the high watermark late, and retention may move the log start meanwhile.

@@ -27,7 +27,8 @@ class CheckingReader final : public FinalReader {
  public:
   CheckingReader(Env& env, RunState& state, const std::string& client, std::uint32_t number,
                  FinalReads& reads)
-      : FinalReader(env, state, client, number, reads.last_error),
+      : FinalReader(env, state, client, number,
+                    state.observed_config("final-reader", state.own_timeout()), reads.last_error),
         state_(state),
         reads_(reads),
         is_last_(state.stopping),

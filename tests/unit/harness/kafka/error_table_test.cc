@@ -3,6 +3,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -15,6 +16,7 @@
 namespace faultline::harness {
 namespace {
 
+using client::ErrorField;
 using client::ObservedCall;
 using protocol::ApiKey;
 using protocol::ErrorCode;
@@ -72,13 +74,14 @@ ObservedCall ending(std::int16_t version, bool aborts, std::int16_t epoch = 0) {
 
 TEST_CASE(
     "errors: the table has one rule for a request and a code, and causes only for fatal ones") {
-  std::set<std::pair<ApiKey, ErrorCode>> listed;
+  std::set<std::tuple<ApiKey, ErrorField, ErrorCode>> listed;
   for (const ErrorRule& rule : error_rules()) {
-    CHECK(listed.emplace(rule.api, rule.code).second);
+    CHECK(listed.emplace(rule.api, rule.field, rule.code).second);
     const bool is_fatal = rule.reaction == ClientReaction::ends;
     CHECK((is_fatal || rule.causes.empty()));
     const auto with = [&](bool holds) {
-      return mistake_in_response({rule.api, rule.code}, [=](ErrorCause) { return holds; })
+      return mistake_in_response({.api = rule.api, .code = rule.code, .field = rule.field},
+                                 [=](ErrorCause) { return holds; })
           .has_value();
     };
     CHECK(with(false) == is_fatal);
@@ -102,7 +105,48 @@ TEST_CASE("errors: a retriable code depends on its request") {
   CHECK(member.gets({ApiKey::fetch}, leader_not_available));
   CHECK(member.gets({ApiKey::fetch}, corrupt_message));
   CHECK(member.gets({ApiKey::share_fetch}, request_timed_out));
-  CHECK_FALSE(member.gets({.api = ApiKey::share_fetch, .is_of_session = true}, request_timed_out));
+}
+
+TEST_CASE("errors: the code of a whole fetch has other rules than that of a partition") {
+  using enum ErrorCode;
+  const ApiKey api = GENERATE(ApiKey::fetch, ApiKey::share_fetch);
+  const ObservedCall whole{.api = api, .field = ErrorField::session};
+  const ErrorCode lost =
+      api == ApiKey::fetch ? fetch_session_id_not_found : share_session_not_found;
+  ObservedMember member;
+  for (const ErrorCode code : {lost, request_timed_out, corrupt_message}) {
+    CHECK_FALSE(member.gets(whole, code));
+    CHECK(member.gets({api}, code));
+  }
+  CHECK(member.gets(whole, offset_out_of_range) == (api != ApiKey::fetch));
+  CHECK(member.gets(whole, invalid_request));
+  CHECK(member.gets(whole, unsupported_version));
+}
+
+TEST_CASE("errors: an acknowledgement may come too late, but may not be refused for good") {
+  using enum ErrorCode;
+  const ApiKey api = GENERATE(ApiKey::share_fetch, ApiKey::share_acknowledge);
+  const ObservedCall acknowledgement{.api = api, .field = ErrorField::acknowledgement};
+  ObservedMember member;
+  for (const ErrorCode code : {invalid_record_state, invalid_request, group_id_not_found}) {
+    CHECK_FALSE(member.gets(acknowledgement, code));
+    CHECK(member.gets({.api = api, .field = ErrorField::session}, code));
+  }
+  for (const ErrorCode code : {not_leader_or_follower, coordinator_not_available, unknown_topic_id,
+                               unknown_topic_or_partition, kafka_storage_error})
+    CHECK_FALSE(member.gets(acknowledgement, code));
+  CHECK(member.gets(acknowledgement, topic_authorization_failed));
+  CHECK(member.gets(acknowledgement, fenced_state_epoch));
+}
+
+TEST_CASE("errors: an additional code of a response does not end its call") {
+  ClientPast past;
+  past.note({ApiKey::offset_commit}, Time{});
+  past.note(
+      {.api = ApiKey::offset_commit, .code = ErrorCode::not_coordinator, .is_additional = true},
+      Time{});
+  past.note({ApiKey::offset_commit, ErrorCode::none}, Time{});
+  CHECK(past.has_committed_offsets());
 }
 
 TEST_CASE("errors: mixed assignors excuse INCONSISTENT_GROUP_PROTOCOL only for JoinGroup") {

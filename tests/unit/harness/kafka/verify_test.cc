@@ -141,7 +141,10 @@ TEST_CASE("verify: a final read that has failed does not excuse what the next on
       bool has_failed = false;
     };
     std::string error;
-    FailsOnce reader(env, verification.recording(), "final-reader", 1, error);
+    FailsOnce reader(env, verification.recording(), "final-reader", 1,
+                     verification.recording().cluster_config(
+                         "final-reader", verification.recording().own_timeout()),
+                     error);
     const auto& operations = verification.recording().recorder.history().operations;
     REQUIRE(reader.write({"v", 0}));
     REQUIRE_FALSE(reader.read({"v", 0}));
