@@ -193,7 +193,7 @@ void DataDirectory::before_turn() {
   if (!uncollected_since_) uncollected_since_ = env_.clock.now();
 }
 
-// The disk's page has all of its flips already, so they have to be judged together.
+// The disk's page has all of its flips already, so they have to be compared together.
 void DataDirectory::show_flipped_bits() {
   std::map<std::pair<std::uint64_t, std::uint64_t>, std::vector<FlippedBit>> pages;
   for (const FlippedBit& bit : cache_->take_flipped_bits())
