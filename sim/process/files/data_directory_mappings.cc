@@ -153,10 +153,10 @@ void DataDirectory::collect(FollowedFile& file, std::uint64_t begin, std::uint64
   show_flipped_bits();
 
   const ByteRanges stored =
-      file.is_unnamed
-          ? store_whole(file.copy, *file.cached, age_of_stores())
-          : store_differences(file.copy, *file.cached, begin,
-                              std::min(whole_pages(end), file.cached->size()), age_of_stores());
+      file.is_unnamed ? store_whole(file.copy, *file.cached, age_of_stores())
+                      : store_differences(file.copy, *file.cached, begin,
+                                          std::min(whole_pages(end), file.cached->size()),
+                                          age_of_stores(), met_.damaged_bytes(file.inode));
   for (const auto& [from, to] : stored) {
     met_.replace(file.inode, from, to);
     container_.notes.written_bytes += to - from;

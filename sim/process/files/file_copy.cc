@@ -102,11 +102,18 @@ Descriptor reopen(const Descriptor& file, int access) {
 }
 
 ByteRanges store_differences(const Descriptor& copy, CachedFile& cached, std::uint64_t begin,
-                             std::uint64_t end, Duration age) {
+                             std::uint64_t end, Duration age, const ByteRanges& damaged) {
   ByteRanges stored;
   compare_pages(copy, cached, begin, end, [&](const PageDifference& difference) {
-    cached.store(difference.offset, difference.in_copy, age);
-    stored.add(difference.offset, difference.offset + difference.in_copy.size());
+    const std::uint64_t first = difference.offset;
+    stored.add(first, first + difference.in_copy.size());
+    for (const auto& [from, to] : damaged) {
+      if (from < first || to > first + difference.in_cache.size()) continue;
+      const auto part = [&](Bytes bytes) { return bytes.subspan(from - first, to - from); };
+      if (std::ranges::equal(part(difference.in_cache), part(difference.in_copy)))
+        stored.remove(from, to);
+    }
+    cached.store(first, difference.in_copy, age);
   });
   return stored;
 }

@@ -19,9 +19,10 @@ namespace faultline::sim::process {
 Descriptor reopen(const Descriptor& file, int access);
 
 /// Stores in `cached` what differs in `copy`, in the pages from `begin` up to `end`. Returns: the
-/// stored ranges.
+/// stored ranges. They include what lies between two stores in a page, except for an unchanged
+/// range of `damaged`.
 ByteRanges store_differences(const Descriptor& copy, CachedFile& cached, std::uint64_t begin,
-                             std::uint64_t end, Duration age);
+                             std::uint64_t end, Duration age, const ByteRanges& damaged = {});
 /// The same for the whole file and its length.
 ByteRanges store_whole(const Descriptor& copy, CachedFile& cached, Duration age);
 

@@ -18,9 +18,10 @@ long MetFaults::fail(const Error& error, const std::string& path) {
   return -number;
 }
 
-bool MetFaults::is_damaged(ino_t file, std::uint64_t begin, std::uint64_t end) const {
+const ByteRanges& MetFaults::damaged_bytes(ino_t file) const {
+  static const ByteRanges none;
   const auto found = container_.stored.damage.find(file);
-  return found != container_.stored.damage.end() && found->second.bytes.overlaps(begin, end);
+  return found == container_.stored.damage.end() ? none : found->second.bytes;
 }
 
 void MetFaults::note_damage(ino_t file, const std::string& path, bool is_mapped) {
@@ -29,11 +30,11 @@ void MetFaults::note_damage(ino_t file, const std::string& path, bool is_mapped)
 }
 
 void MetFaults::use(ino_t file, const std::string& path, std::uint64_t begin, std::uint64_t end) {
-  if (is_damaged(file, begin, end)) note_damage(file, path, /*is_mapped=*/false);
+  if (damaged_bytes(file).overlaps(begin, end)) note_damage(file, path, /*is_mapped=*/false);
 }
 
 void MetFaults::map(ino_t file, const std::string& path, std::uint64_t begin, std::uint64_t end) {
-  if (is_damaged(file, begin, end)) note_damage(file, path, /*is_mapped=*/true);
+  if (damaged_bytes(file).overlaps(begin, end)) note_damage(file, path, /*is_mapped=*/true);
 }
 
 void MetFaults::open(ino_t file, const std::string& path) {

@@ -30,6 +30,7 @@ class MetFaults {
   /// The same for bytes that stay mapped.
   void map(ino_t file, const std::string& path, std::uint64_t begin, std::uint64_t end);
   void open(ino_t file, const std::string& path);
+  const ByteRanges& damaged_bytes(ino_t file) const;
   void miss(const std::string& path);
   /// The process has overwritten or cut off these bytes.
   void replace(ino_t file, std::uint64_t begin, std::uint64_t end);
@@ -42,7 +43,6 @@ class MetFaults {
   void note_damage(ino_t file, const std::string& path, bool is_mapped);
   void repair(MetDiskFault::Kind kind, const std::string& path);
   void note(MetDiskFault::Kind kind, const std::string& path, int error, bool is_mapped = false);
-  bool is_damaged(ino_t file, std::uint64_t begin, std::uint64_t end) const;
 
   const Clock& clock_;
   Container& container_;

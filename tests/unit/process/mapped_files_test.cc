@@ -201,6 +201,27 @@ print(4096 - pages[:].count(b"x"), os.pread(file, 4096, 0) == pages[:])
   CHECK(kinds_met_by(server) == std::vector{MetKind::damage});
 }
 
+TEST_CASE("damage: stores on both sides of a flipped bit do not repair it") {
+  PythonServer server(R"(
+import mmap
+file = os.open("a", os.O_CREAT | os.O_RDWR)
+os.write(file, b"x" * 4096); os.fsync(file)
+pages = mmap.mmap(file, 0)
+time.sleep(7)
+pages[0] = pages[4095] = 0
+pages.flush()
+print(4094 - pages[:].count(b"x"))
+)",
+                      R"(open("a", "rb").read())");
+  REQUIRE(server.run().empty());
+  REQUIRE(server.world.rot(server.node, "a"));
+  REQUIRE(server.run() == "1\n");
+  server.world.kill(server.node);
+  server.world.restart(server.node, 1ms);
+  CHECK(server.run().empty());
+  CHECK(kinds_met_by(server) == std::vector{MetKind::damage});
+}
+
 TEST_CASE("damage: a later start meets it only if it reads the bytes before it overwrites them") {
   const auto met_after_rot = [](const std::string& second) {
     PythonServer server(stores_in_pages + "pages.close()", second);
