@@ -131,6 +131,7 @@ class Nemesis {
   void inject_on(std::size_t index, const std::vector<std::string>& names);
   void await_request(std::size_t index, const std::vector<std::string>& names);
   void end(std::size_t index);
+  // fault_targets.cc
   void inject_on_targets(std::size_t index);
   void resolve_peers(std::size_t index, const NodeNames& targets);
   bool is_unpicked(const std::string& word) const;
@@ -138,10 +139,26 @@ class Nemesis {
                           const NodeNames& nodes) const;
   std::vector<std::string> targets_of(const FaultSpec& fault) const;
   NodeNames nodes_called(const std::string& word) const;
+  static bool affected(const Active& active, const std::string& node);
+  bool is_peer(const FaultSpec& fault, const Active& active, const std::string& node) const;
+  std::vector<sim::NodeId> peers_of(const FaultSpec& fault, const Active& active,
+                                    const std::string& name) const;
+  // fault_injection.cc
   bool inject_on(const FaultSpec& fault, const std::string& name, Active& active);
   bool hit_links(const FaultSpec& fault, const std::string& name, Active& active);
   void hit_server(const FaultSpec& fault, const std::string& name);
   void cut(Links links, Active& active);
+  void end_process(const FaultSpec& fault, const std::string& name);
+  bool separate(const NodeGroups& stated, Active& active);
+  bool split(const FaultSpec& fault, const std::string& name, Active& active);
+  // fault_states.cc
+  void apply_states(FaultKind kind);
+  void apply_disk(sim::NodeId node, const std::string& name);
+  void apply_process(sim::NodeId node, const std::string& name);
+  void apply_links();
+  bool any_in_force(FaultKind kind, const std::string& node) const;
+  bool concerns(const FaultSpec& fault, const Active& active, const std::string& from,
+                const std::string& to) const;
   // fault_effects.cc
   std::string_view missing_effect(std::size_t index) const;
   bool has_caused(const Active& active,
@@ -156,25 +173,11 @@ class Nemesis {
   bool truncate_file(const FaultSpec& fault, const std::string& name);
   void stop_for_operator(const FaultSpec& fault, const std::string& name);
 
-  void end_process(const FaultSpec& fault, const std::string& name);
-  bool separate(const NodeGroups& stated, Active& active);
-  bool split(const FaultSpec& fault, const std::string& name, Active& active);
-  void apply_states(FaultKind kind);
-  void apply_disk(sim::NodeId node, const std::string& name);
-  void apply_process(sim::NodeId node, const std::string& name);
-  void apply_links();
   /// Calls use(fault, active) for every fault in force.
   template <class Use>
   void for_each_in_force(Use&& use) const {
     for (const std::size_t index : in_force_) use(scenario_.faults[index], active_[index]);
   }
-  static bool affected(const Active& active, const std::string& node);
-  bool any_in_force(FaultKind kind, const std::string& node) const;
-  bool concerns(const FaultSpec& fault, const Active& active, const std::string& from,
-                const std::string& to) const;
-  bool is_peer(const FaultSpec& fault, const Active& active, const std::string& node) const;
-  std::vector<sim::NodeId> peers_of(const FaultSpec& fault, const Active& active,
-                                    const std::string& name) const;
   sim::NodeId id_of(const std::string& name) const { return nodes_.at(name); }
 
   // These members never change.
