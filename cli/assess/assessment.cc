@@ -135,6 +135,8 @@ std::pair<std::string, std::string> Assessment::verdict() const {
                                 : gaps().front();
   if (!is_complete()) ending += "; " + doubt;
 
+  // Each combination of the hunt that loses records has a row.
+  if (!losing.empty() && faults == 0) return {"records can be lost", "without any fault" + ending};
   if (!losing.empty()) {
     const std::string titles =
         losing.size() > named_max ? "" : fmt::format(" ({})", fmt::join(losing, "; "));
@@ -143,11 +145,16 @@ std::pair<std::string, std::string> Assessment::verdict() const {
   }
   if (!is_complete() && unmet.empty()) return {"no verdict", "because " + doubt};
 
-  std::string rest = fmt::format("under {}", harness::counted(faults, "fault"));
+  std::string rest = "under " + harness::counted(faults, "fault");
+  if (faults == 0)
+    rest = required_hunt_runs > 0
+               ? "under " + harness::counted(*required_hunt_runs, "combination") + " of faults"
+               : "in normal operation; no fault was simulated";
   for (const Column column :
        {Column::duplicated, Column::reordered, Column::redelivered, Column::failed}) {
     if (const std::size_t count = faults_with({column}).size())
-      rest += fmt::format("; {} under {}", to_string(column), count);
+      rest += faults == 0 ? fmt::format("; {} without any fault", to_string(column))
+                          : fmt::format("; {} under {}", to_string(column), count);
   }
   return {"no record was lost", rest + ending};
 }

@@ -9,7 +9,11 @@ def table(faults, options=""):
 
 
 CASES = {
-    "done": Case("passed", table("no-fault"), "no record was lost"),
+    "done": Case(
+        "passed",
+        table("no-fault"),
+        "no record was lost in normal operation; no fault was simulated",
+    ),
     "an unmet guarantee": Case(
         "failed", table("kill-leader", "--guarantee=max-outage=1ms"), ".*max-outage=1ms is NOT met"
     ),
