@@ -136,6 +136,7 @@ class DrillRunner {
   // Returns when the load should stop. With a fault command, the load continues until at least the
   // margin after the command's end.
   Time planned_end() const {
+    if (options_.is_open_ended) return no_deadline;
     const Duration given(options_.duration_ns);
     if (options_.fault.empty()) return Time(given < 0s ? 1min : given);
     if (!drill_.fault || !drill_.fault->end()) return no_deadline;

@@ -123,6 +123,13 @@ class DrillChecker {
   // Returns the reason why a history without findings still cannot be called valid, or an empty
   // string if it is valid.
   std::string doubt() const {
+    std::string of_steps = doubt_about_steps();
+    if (!of_steps.empty() || !lacks_duration()) return of_steps;
+    return fmt::format("the load was stopped after {}, before its --duration of {}",
+                       in_seconds(drill_.load_end), in_seconds(Duration(options_.duration_ns)));
+  }
+
+  std::string doubt_about_steps() const {
     if (!drill_.final_read.unread.empty())
       return "the final read failed, so it is unknown whether records are lost";
     if (drill_.backlog)
@@ -154,6 +161,11 @@ class DrillChecker {
     return !options_.fault.empty() && (drill_.fault ? drill_.fault->was_interrupted()
                                                     : drill_.ending == Drill::Ending::interrupted);
   }
+  // Without --duration no length was asked for, so a signal is a normal end of the load.
+  bool lacks_duration() const {
+    return drill_.ending == Drill::Ending::interrupted &&
+           drill_.load_end < Time(Duration(options_.duration_ns));
+  }
   bool fault_failed() const {
     return drill_.fault && !drill_.fault->was_interrupted() && !drill_.fault->failure().empty();
   }
@@ -166,8 +178,11 @@ class DrillChecker {
       failed.rule = failures_of(verdict).front();
       return failed;
     }
-    if (is_cut_short() || (drill_.was_given_up && verdict.outcome == Outcome::unknown))
-      return Part::not_passed("drill", reports::Outcome::interrupted, verdict.reason);
+    if (is_cut_short() || (lacks_duration() && doubt_about_steps().empty()) ||
+        (drill_.was_given_up && verdict.outcome == Outcome::unknown)) {
+      const std::string loss = verdict.impact.any() ? "; " + impact_text(verdict.impact) : "";
+      return Part::not_passed("drill", reports::Outcome::interrupted, verdict.reason + loss);
+    }
     if (verdict.outcome == Outcome::unknown)
       return Part::not_passed("drill", reports::Outcome::no_verdict, first_line);
 

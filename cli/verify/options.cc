@@ -68,8 +68,11 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
   };
 
   add_client_options(*sub, options.client);
-  add_time("--duration", options.duration_ns,
-           "How long the load runs; default: 1m, or as long as the fault command takes");
+  CLI::Option* duration =
+      add_time("--duration", options.duration_ns,
+               "How long the load runs; default: 1m, or as long as the fault command takes");
+  sub->add_flag("--until-stopped", options.is_open_ended, "Run the load until Ctrl-C or SIGTERM")
+      ->excludes(duration);
   CLI::Option* fault =
       sub->add_option(
              "--fault-command", options.fault,
@@ -109,8 +112,8 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
   add_output_options(*sub, options.json, options.ci);
 
   set_heading(*sub, "The drill",
-              {"--duration", "--fault-command", "--allow-unseen-fault", "--margin", "--wait",
-               "--guarantee", "--memory"});
+              {"--duration", "--until-stopped", "--fault-command", "--allow-unseen-fault",
+               "--margin", "--wait", "--guarantee", "--memory"});
   sub->footer(
       "Example: faultline verify -b kafka-1:9092 --groups --transactions --fault-command "
       "./rolling-restart.sh\n"
@@ -119,8 +122,8 @@ void add_verify_command(CLI::App& app, CommandLine& line) {
       "Guide: docs/guides/servers/verify.md\n"
       "Exit status: 0 valid, 1 invalid, 2 bad usage, 5 internal error, 6 unknown (the load could "
       "not start, the command failed or had no effect,\n"
-      "or the final read did), 130 interrupted before the load began or the command ended, and "
-      "nothing was found.");
+      "or the final read did), 130 interrupted before the load began, the command ended or "
+      "--duration was over, and nothing was found.");
   sub->callback([&] { line.command = [&] { return verify(options); }; });
 }
 

@@ -19,6 +19,7 @@ struct VerifyOptions {
   std::int64_t duration_ns = -1;  // The value is -1 if no duration was given.
   std::string fault;              // The fault command, or an empty string if there is none.
   bool allows_unseen_fault = false;
+  bool is_open_ended = false;  // Only a signal ends the load.
   std::int64_t margin_ns = Duration(5s).count();
   std::int64_t wait_ns = Duration(1min).count();
   bool groups = false;

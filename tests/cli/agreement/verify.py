@@ -8,6 +8,7 @@ from support.program import FAULTLINE
 
 PROGRAM = shlex.quote(str(FAULTLINE))
 RESTART = f"{PROGRAM} cluster restart 1 --dir=c"
+RUNNING = "all clients are running"
 
 
 def drill(*options):
@@ -29,4 +30,18 @@ CASES = {
         "error", fault("mkdir verify-report/report.html", "--allow-unseen-fault"), "error: --out"
     ),
     "interrupted": Case("interrupted", fault("exec sleep 600"), interrupt_when="command starts"),
+    "stopped before its duration": Case(
+        "interrupted", drill("--duration=10m"), "interrupted: .* --duration of 600.0 s", RUNNING
+    ),
+    "stopped without a duration": Case("passed", drill(), "valid: ", RUNNING),
+    "an open end": Case("passed", drill("--until-stopped"), "valid: ", RUNNING),
+    "a violation before the stop": Case(
+        "failed",
+        fault(RESTART, "--duration=10m", "--guarantee=writes=1ms"),
+        "invalid: write-stall",
+        "command has ended",
+    ),
+    "a failed command before the stop": Case(
+        "no-verdict", fault("false", "--duration=10m"), "unknown: the fault", "ended with status"
+    ),
 }
