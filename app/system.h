@@ -34,7 +34,8 @@ class ApplicationSystem : public System,
   // The cluster has the other tables of a scenario.
   Spec default_spec() const override { return cluster_.default_spec(); }
 
-  bool applies_rule(const Scenario& scenario, const checkers::Rule& rule) const override {
+  std::optional<bool> applies_rule(const Scenario& scenario,
+                                   const checkers::Rule& rule) const override {
     return cluster_.applies_rule(scenario, rule);
   }
   std::vector<std::string>* forbidden_rules(Scenario& scenario) const override {

@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -135,9 +136,11 @@ class System {
   /// Reports problems in the system's tables.
   virtual void check(const Scenario& /*scenario*/, Problems& /*problems*/) const {}
   /// Returns whether a run of `scenario` can break `rule`, which is not in the catalog.
-  /// `checks.tolerate` may name only such rules (checkers/rule_needs.h).
-  virtual bool applies_rule(const Scenario& /*scenario*/, const checkers::Rule& /*rule*/) const {
-    return true;
+  /// `checks.tolerate` may name only such rules (checkers/rule_needs.h). Returns nothing if only
+  /// the run can tell, whose result then names the rules that it has not applied.
+  virtual std::optional<bool> applies_rule(const Scenario& /*scenario*/,
+                                           const checkers::Rule& /*rule*/) const {
+    return std::nullopt;
   }
   /// Returns the list `checks.forbid` in the system's tables, or nullptr if they have none.
   virtual std::vector<std::string>* forbidden_rules(Scenario& /*scenario*/) const {

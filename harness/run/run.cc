@@ -9,6 +9,7 @@
 #include "harness/run/operation_events.h"
 #include "harness/run/operation_service.h"
 #include "harness/run/property_commands.h"
+#include "harness/run/unapplied_rules.h"
 
 namespace faultline::harness {
 namespace {
@@ -515,6 +516,7 @@ RunResult Run::conclude() {
   for (const auto& [set, count] : counted_)
     result.examined.push_back(checkers::examined(*set, count));
   for (const auto& [what, count] : skipped_) result.examined.push_back({std::string(what), count});
+  if (is_set_up_) report_unapplied_rules(result);
   if (!result.service && !result.operations.empty())
     result.service = service_of(result.operations, Time(workload_length_));
   return std::move(result);

@@ -24,6 +24,10 @@ std::array<RuleList, 2> rule_lists_of(Scenario& scenario) {
            {"checks.forbid", true, scenario.system->forbidden_rules(scenario)}}};
 }
 
+bool is_in_catalog(const System& system, const std::string& name) {
+  return std::ranges::contains(system.catalog().rules, name, &checkers::Rule::anomaly);
+}
+
 // Returns why `name` has no effect in the list, or an empty string if it has one.
 std::string why_rule_is_idle(const Scenario& scenario, const RuleList& list,
                              const std::string& name) {
@@ -37,9 +41,7 @@ std::string why_rule_is_idle(const Scenario& scenario, const RuleList& list,
                        name);
 
   const System& system = *scenario.system;
-  if (std::ranges::contains(system.catalog().rules, name, &checkers::Rule::anomaly) ||
-      system.applies_rule(scenario, *rule))
-    return {};
+  if (is_in_catalog(system, name) || system.applies_rule(scenario, *rule).value_or(true)) return {};
   return fmt::format("'{}' is never checked in this scenario: it needs {}. Add that, or remove it",
                      name, checkers::need_text(checkers::need_of(*rule)));
 }
@@ -70,6 +72,22 @@ std::string problem_of_shared_rule_names(std::span<const Scenario> profiles) {
     }
   }
   return {};
+}
+
+std::vector<ListedRule> rules_left_to_run(Scenario& scenario) {
+  const System& system = *scenario.system;
+  std::vector<ListedRule> left;
+  for (const RuleList& list : rule_lists_of(scenario)) {
+    if (list.names == nullptr) continue;
+    for (const std::string& name : *list.names) {
+      const checkers::Rule* const rule = checkers::find_rule(name);
+      if (rule != nullptr && !is_in_catalog(system, name) &&
+          checkers::need_of(*rule) != checkers::RuleNeed::nothing &&
+          !system.applies_rule(scenario, *rule).has_value())
+        left.push_back({list.path, rule});
+    }
+  }
+  return left;
 }
 
 Scenario without_idle_rule_names(Scenario scenario) {

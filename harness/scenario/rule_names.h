@@ -6,7 +6,10 @@
 
 #include <span>
 #include <string>
+#include <string_view>
+#include <vector>
 
+#include "checkers/rules.h"
 #include "harness/scenario/problems.h"
 #include "harness/scenario/scenario.h"
 
@@ -22,5 +25,13 @@ std::string problem_of_shared_rule_names(std::span<const Scenario> profiles);
 /// Returns `scenario` without the names that check_rule_names() refuses, except that of its
 /// expected finding. Its runs stay the same.
 Scenario without_idle_rule_names(Scenario scenario);
+
+struct ListedRule {
+  std::string_view list;  // Such as "checks.tolerate".
+  const checkers::Rule* rule;
+};
+/// Returns the names that are accepted only because the system cannot tell before a run whether it
+/// applies them. The scenario is not changed.
+std::vector<ListedRule> rules_left_to_run(Scenario& scenario);
 
 }  // namespace faultline::harness

@@ -50,7 +50,8 @@ class ProgramsSystem final : public System, public Hosting, public Shrinking, pu
     return topology;
   }
 
-  bool applies_rule(const Scenario& scenario, const checkers::Rule& rule) const override {
+  std::optional<bool> applies_rule(const Scenario& scenario,
+                                   const checkers::Rule& rule) const override {
     const checkers::RuleNeed need = checkers::need_of(rule);
     if (need == checkers::RuleNeed::nothing) return true;
     if (need == checkers::RuleNeed::property) return !scenario.properties.empty();

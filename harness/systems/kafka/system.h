@@ -23,7 +23,8 @@ class KafkaSystem : public System,
 
   Spec default_spec() const override;
   void check(const Scenario& scenario, Problems& problems) const override;
-  bool applies_rule(const Scenario& scenario, const checkers::Rule& rule) const override;
+  std::optional<bool> applies_rule(const Scenario& scenario,
+                                   const checkers::Rule& rule) const override;
   std::vector<std::string>* forbidden_rules(Scenario& scenario) const override;
 
   void sample(SampledScenario& sampled) const override;

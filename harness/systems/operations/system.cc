@@ -46,7 +46,7 @@ class OperationsSystem final : public System, public Hosting, public Shrinking, 
   OperationsSystem() : System(operations_catalog()) {}
 
   Spec default_spec() const override { return Spec(OperationsSpec()); }
-  bool applies_rule(const Scenario&, const checkers::Rule& rule) const override {
+  std::optional<bool> applies_rule(const Scenario&, const checkers::Rule& rule) const override {
     using enum checkers::RuleNeed;
     const checkers::RuleNeed need = checkers::need_of(rule);
     return need == nothing || need == quorum_state || need == broker_state ||

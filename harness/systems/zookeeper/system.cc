@@ -76,7 +76,8 @@ class ZooKeeperSystem final : public System,
   ZooKeeperSystem() : System(zookeeper_catalog()) {}
 
   Spec default_spec() const override { return Spec(ZooKeeperSpec()); }
-  bool applies_rule(const Scenario& scenario, const checkers::Rule& rule) const override {
+  std::optional<bool> applies_rule(const Scenario& scenario,
+                                   const checkers::Rule& rule) const override {
     using enum checkers::RuleNeed;
     const checkers::RuleNeed need = checkers::need_of(rule);
     if (need == quorum_state) return !has_program_servers(scenario);

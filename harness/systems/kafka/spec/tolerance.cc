@@ -35,7 +35,8 @@ std::vector<std::string>* KafkaSystem::forbidden_rules(Scenario& scenario) const
   return &spec_of(scenario).checks.forbid;
 }
 
-bool KafkaSystem::applies_rule(const Scenario& scenario, const checkers::Rule& rule) const {
+std::optional<bool> KafkaSystem::applies_rule(const Scenario& scenario,
+                                              const checkers::Rule& rule) const {
   using enum checkers::RuleNeed;
   const KafkaSpec& spec = spec_of(scenario);
   const checkers::RuleNeed need = checkers::need_of(rule);

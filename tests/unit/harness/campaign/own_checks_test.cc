@@ -2,9 +2,12 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "catch2.h"
+#include "harness/campaign/omissions.h"
 #include "harness/hunt/hunt.h"
 #include "harness/run/linearizable_history.h"
 #include "harness/run/run.h"
@@ -81,6 +84,58 @@ RunResult::Outcome outcome_of_own_queue(int operations, int unknown) {
 TEST_CASE("own system: a run in which no rule was applied has tested nothing") {
   CHECK(outcome_of_own_queue(0, 0) == RunResult::Outcome::vacuous);
   CHECK(outcome_of_own_queue(400, 3) == RunResult::Outcome::valid);
+}
+
+// It counts `counted` things for the rule `duplicate`, and may report a loss that it never counts.
+class OwnRulesSystem final : public System {
+ public:
+  OwnRulesSystem(std::uint64_t counted, bool loses) : counted_(counted), loses_(loses) {}
+
+  Topology topology(const Scenario&) const override { return {.servers = {"server"}}; }
+  std::unique_ptr<Deployment> deploy(Run& run) const override {
+    run.add_node("server", [](Env&) {});
+    return std::make_unique<Checks>(run, *this);
+  }
+
+ private:
+  struct Checks final : Deployment {
+    Checks(Run& its_run, const OwnRulesSystem& its_system) : run(its_run), system(its_system) {}
+    void check() override {
+      static constexpr checkers::RuleSet copies{"copies", {checkers::anomaly::duplicate}};
+      run.count(linearizable_operations, 1);
+      run.count(copies, system.counted_);
+      if (system.loses_) run.report({.anomaly = "lost-write", .sentence = "it is gone"});
+    }
+    Run& run;
+    const OwnRulesSystem& system;
+  };
+
+  const std::uint64_t counted_;
+  const bool loses_;
+};
+
+// A warning must leave the run valid, and must not make its campaign one that has tested nothing.
+std::vector<std::string> warnings_of_tolerating(const System& system, const std::string& name) {
+  const RunResult result =
+      run_scenario(scenario_from("duration = '1s'\nchecks.tolerate = ['" + name + "']", system), 1);
+  CHECK(result.outcome == RunResult::Outcome::valid);
+  Omissions omissions;
+  omissions.add(result.omissions);
+  CHECK(omissions.in_all_seeds().empty());
+  return omissions.texts();
+}
+
+TEST_CASE("own system: a tolerated name that nothing could have reported is a warning") {
+  using Texts = std::vector<std::string>;
+  CHECK(warnings_of_tolerating(OwnQueueSystem(400, 3), "duplicate") ==
+        Texts{"'duplicate' of checks.tolerate had no effect"});
+  CHECK(warnings_of_tolerating(OwnRulesSystem(0, false), "duplicate").size() == 1);
+  CHECK(warnings_of_tolerating(OwnRulesSystem(1, false), "lost-write").size() == 1);
+
+  CHECK(warnings_of_tolerating(OwnQueueSystem(400, 3), "not-linearizable").empty());
+  CHECK(warnings_of_tolerating(OwnQueueSystem(400, 3), "vacuous").empty());
+  CHECK(warnings_of_tolerating(OwnRulesSystem(1, false), "duplicate").empty());
+  CHECK(warnings_of_tolerating(OwnRulesSystem(1, true), "lost-write").empty());
 }
 
 TEST_CASE("own system: a history that is too hard to check leaves a hunt without a verdict") {
