@@ -29,6 +29,11 @@ RunSetting for_scenario(RunSetting setting, const Scenario& scenario) {
   return setting;
 }
 
+/// Returns whether the fault does nothing until the program sends a request or looks a name up.
+bool needs_request(FaultKind kind) {
+  return is_of_program(kind) && !changes_input(kind) && kind != FaultKind::add_instance;
+}
+
 class ApplicationsDeployment final : public Deployment {
  public:
   /// Without a setting, `refusal` says why there is none.
@@ -77,6 +82,11 @@ class ApplicationsDeployment final : public Deployment {
     for (const TracedApp& one : end.applications) {
       for (const std::string& id : one.trace.idle_faults)
         std::erase(run_.result.effective_faults, id);
+    }
+    for (const FaultSpec& fault : run_.scenario.faults) {
+      if (applications_ && needs_request(fault.kind) &&
+          !applications_->interception().has_hit(fault))
+        std::erase(run_.result.effective_faults, fault.id);
     }
     on_end_(run_, end);
   }

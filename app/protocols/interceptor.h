@@ -75,6 +75,13 @@ struct Interception {
   };
   /// See WireRequest::transaction. A later process may complete an upload.
   std::map<std::string, OpenTransaction> transactions{};
+
+  /// Records that a fault which belongs to no row has changed a response or a lookup.
+  void note_hit(const FaultSpec& fault) { rows_hit[fault.id].insert(""); }
+  bool has_hit(const FaultSpec& fault) const {
+    const auto rows = rows_hit.find(fault.id);
+    return rows != rows_hit.end() && !rows->second.empty();
+  }
 };
 
 class InterceptedStream;

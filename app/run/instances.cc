@@ -159,7 +159,7 @@ bool Instances::on_fault(const FaultSpec& fault, const std::string& node) {
     take_assertions(*instance);
     check(instance->machine()->erase_files());
   } else if (fault.kind == FaultKind::unresolved_names) {
-    hide_names(*instance, fault.lasts->low);
+    hide_names(*instance, fault);
   } else if (fault.kind == FaultKind::add_instance) {
     add_instance(fault);
   } else if (fault.kind == FaultKind::stop) {
@@ -204,11 +204,14 @@ void Instances::follow_short_lived(const std::string& name, const Probe& probe) 
   });
 }
 
-/// Makes host name resolution fail on `node` for at least `length`.
-void Instances::hide_names(const ProgramNode& node, Duration length) {
+/// Makes host name resolution fail on `node` for at least the time of the fault.
+void Instances::hide_names(const ProgramNode& node, const FaultSpec& fault) {
+  const Time end = after(now(), fault.lasts->low);
   Time& until = names_hidden_until_[node.name()];
-  until = std::max(until, after(now(), length));
-  check(node.machine()->set_resolvable(false));
+  until = std::max(until, end);
+  check(node.machine()->set_resolvable(false, [this, &fault, end] {
+    if (now() < end) context_.interception.note_hit(fault);
+  }));
 
   context_.run.world.schedule(until, [this, &node, &until] {
     if (until == now()) check(node.machine()->set_resolvable(true));

@@ -89,7 +89,7 @@ class Instances {
   void take_assertions(const ProgramNode& node);
   void add_instance(const FaultSpec& fault);
   void follow_short_lived(const std::string& name, const Probe& probe);
-  void hide_names(const ProgramNode& node, Duration length);
+  void hide_names(const ProgramNode& node, const FaultSpec& fault);
 
   ApplicationContext& context_;
   const Expectation& expectation_;

@@ -105,13 +105,14 @@ std::string_view Nemesis::missing_effect(std::size_t index) const {
     case FaultKind::slow_node:
       return fault.factor->low == 1 ? no_change : unless(has_met_process(active), no_process);
     case FaultKind::directory_failure: return unless(has_met_process(active), no_process);
+    case FaultKind::late_thread: return unless(active.has_delayed_thread, "it held no thread back");
     // A clock keeps its error, so a node that is down meets it after its restart.
     case FaultKind::clock_step: return unless(fault.by->low != Duration{}, no_change);
     case FaultKind::clock_drift: return unless(fault.ppm->low != 0, no_change);
     case FaultKind::pause:
     case FaultKind::clock_freeze: return unless(fault.lasts->low > Duration{}, no_change);
 
-    // These begin only if they find their process, request, thread, file or disk.
+    // These begin only if they find their process, request, file or disk.
     case FaultKind::power_loss:
     case FaultKind::kill:
     case FaultKind::stop:
@@ -120,7 +121,6 @@ std::string_view Nemesis::missing_effect(std::size_t index) const {
     case FaultKind::directory_loss:
     case FaultKind::bit_rot:
     case FaultKind::hold_request:
-    case FaultKind::late_thread:
     case FaultKind::truncate:
     case FaultKind::command:
     case FaultKind::offline_command:
@@ -130,7 +130,7 @@ std::string_view Nemesis::missing_effect(std::size_t index) const {
     case FaultKind::copy_directory:
     case FaultKind::found_anew:
     case FaultKind::force_recovery:
-    // Only the deployment sees a program's requests. It removes an idle fault from
+    // Only the deployment sees a program's requests and lookups. It removes an idle fault from
     // RunResult::effective_faults.
     case FaultKind::lost_response:
     case FaultKind::late_response:

@@ -31,7 +31,8 @@ bool Nemesis::inject_on(const FaultSpec& fault, const std::string& name, Active&
       return running;
     case FaultKind::late_thread:
       if (!running || !thread_faults_.contains(name)) return false;
-      active.threads = thread_faults_.at(name).begin(fault);
+      active.threads =
+          thread_faults_.at(name).begin(fault, [&active] { active.has_delayed_thread = true; });
       return !active.threads.empty();
     case FaultKind::truncate: return truncate_file(fault, name);
     case FaultKind::command:

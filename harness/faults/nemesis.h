@@ -21,8 +21,9 @@ namespace faultline::harness {
 
 /// How a node that is a program takes a `late_thread`.
 struct ThreadFault {
+  /// `on_delay` is called whenever a thread is held back, until end().
   /// Returns: the name of the threads, or an empty string if there are none.
-  std::function<std::string(const FaultSpec& fault)> begin;
+  std::function<std::string(const FaultSpec& fault, std::function<void()> on_delay)> begin;
   std::function<void(const FaultSpec& fault)> end;
 };
 using ThreadFaults = std::map<std::string, ThreadFault>;  // By node.
@@ -115,6 +116,7 @@ class Nemesis {
     std::vector<Links> blocked;  // The links that the fault has cut.
     bool has_met_process = false;
     bool has_broken_connection = false;
+    bool has_delayed_thread = false;
     /// The result of missing_effect() at the fault's end. It is empty until then.
     std::optional<std::string_view> missed_at_end;
     std::vector<sim::NetworkPartition> partitions;

@@ -35,7 +35,8 @@ LateThreads::LateThreads(Run& run, const ProgramNode& node) : run_(run), node_(n
     if (fault.kind == FaultKind::late_thread && !fault.when.empty()) followers_[fault.when];
   }
   run.thread_faults[node.name()] = {
-      .begin = [this](const FaultSpec& fault) { return begin(fault); },
+      .begin = [this](const FaultSpec& fault,
+                      std::function<void()> on_delay) { return begin(fault, std::move(on_delay)); },
       .end =
           [this](const FaultSpec& fault) {
             node_.machine()->set_lateness(fault.id, std::nullopt);
@@ -67,10 +68,12 @@ std::uint64_t LateThreads::weight_of(const std::string& key, const std::string& 
   return 1 + follower_weight * times * times / (samples * samples);
 }
 
-std::string LateThreads::begin(const FaultSpec& fault) {
+std::string LateThreads::begin(const FaultSpec& fault, std::function<void()> on_delay) {
   if (node_.machine() == nullptr) return "";
   const RandomSource source = fault_source(run_.seed, fault.id);
-  sim::process::Lateness lateness{.longest = fault.latency->low, .delays = source.stream("delays")};
+  sim::process::Lateness lateness{.longest = fault.latency->low,
+                                  .delays = source.stream("delays"),
+                                  .on_delay = std::move(on_delay)};
   const bool is_stated = !fault.thread.empty();
   const std::vector<ThreadName> threads =
       node_.machine()->threads_at_work(is_stated ? Duration::max() : at_work_within);

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -33,7 +34,7 @@ class LateThreads {
   };
 
   /// Returns: the threads' name for a report, or an empty string if there is no such thread.
-  std::string begin(const FaultSpec& fault);
+  std::string begin(const FaultSpec& fault, std::function<void()> on_delay);
   std::uint64_t weight_of(const std::string& key, const std::string& probe) const;
 
   Run& run_;

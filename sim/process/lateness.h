@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -37,6 +38,7 @@ struct Lateness {
   std::set<std::uint64_t> numbers{};
   Duration longest{};
   RandomStream delays{};
+  std::function<void()> on_delay = [] {};  // Called whenever a thread is held back.
 };
 
 }  // namespace faultline::sim::process

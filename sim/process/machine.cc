@@ -81,8 +81,8 @@ class SupervisedMachine final : public Machine, private Inspector {
     return {};
   }
 
-  Result<> set_resolvable(bool resolvable) override {
-    return container_->set_resolvable(resolvable);
+  Result<> set_resolvable(bool resolvable, std::function<void()> on_miss) override {
+    return container_->set_resolvable(resolvable, std::move(on_miss));
   }
 
   MachineNotes notes() const override { return container_->notes; }

@@ -214,9 +214,10 @@ class Machine {
   virtual Result<> erase_files() {
     return Error(Errc::unsupported, "in real time the program has the machine's own files");
   }
-  /// Sets whether the program can resolve the names of the other hosts. Errors: unsupported in real
-  /// time; io_error.
-  virtual Result<> set_resolvable(bool /*resolvable*/) {
+  /// Sets whether the program can resolve the names of the other hosts. While it cannot,
+  /// each `on_miss` given since then is called whenever it asks for one of them.
+  /// Errors: unsupported in real time; io_error.
+  virtual Result<> set_resolvable(bool /*resolvable*/, std::function<void()> /*on_miss*/ = {}) {
     return Error(Errc::unsupported, "in real time the program has the machine's own resolver");
   }
   virtual MachineNotes notes() const { return {}; }

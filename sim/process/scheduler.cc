@@ -212,6 +212,7 @@ bool Scheduler::is_late(Thread& thread) {
                               : shared_name_of(thread) == lateness.shared_name;
       if (!is_hit) continue;
       const auto until = now() + lateness.delays.between(Duration{}, lateness.longest);
+      if (until > now() && !thread.is_signalled) lateness.on_delay();
       if (until <= thread.late_until) continue;
       thread.late_until = until;
       thread.late_by = id;

@@ -381,8 +381,9 @@ class RequestProxy::Connection final : public InterceptedStream {
       const auto is_unavailable = [&](const ProducedBatch& batch) {
         return lasting.unavailable->covers(batch.partition);
       };
-      if (lasting.unavailable && std::ranges::any_of(exchange.batches, is_unavailable))
-        return protocol::ErrorCode::not_leader_or_follower;
+      if (!lasting.unavailable || std::ranges::none_of(exchange.batches, is_unavailable)) continue;
+      interceptor().shared.note_hit(*lasting.fault);
+      return protocol::ErrorCode::not_leader_or_follower;
     }
 
     const FaultSpec* fault = take_fault(asked.context.row, [&](const FaultSpec& one) {
@@ -438,8 +439,9 @@ class RequestProxy::Connection final : public InterceptedStream {
 
     const std::vector<LastingFault> lasting = proxy_.lasting_faults();
     for (const LastingFault& one : lasting) {
-      if (one.unavailable) hide_partition(api, response, *one.unavailable, wire_);
       if (!one.unavailable) give_throttle_time(api, response, one.fault->latency->low);
+      if (!one.unavailable || hide_partition(api, response, *one.unavailable, wire_))
+        interceptor().shared.note_hit(*one.fault);
     }
     wire_.read_response(asked.exchange(), response);
 

@@ -211,25 +211,26 @@ void fail_add_partitions(const protocol::AddPartitionsToTxnRequest& request,
   }
 }
 
-void hide_in_metadata(protocol::MetadataResponse::Topic& topic,
+bool hide_in_metadata(protocol::MetadataResponse::Topic& topic,
                       const UnavailablePartition& unavailable) {
   using Partition = protocol::MetadataResponse::Topic::Partition;
   if (unavailable.kind == FaultKind::missing_topic) {
     topic.error_code = ErrorCode::unknown_topic_or_partition;
     topic.topic_id = {};
     topic.partitions.clear();
-    return;
+    return true;
   }
 
   const auto partition =
       std::ranges::find(topic.partitions, unavailable.index, &Partition::partition_index);
-  if (partition == topic.partitions.end()) return;
+  if (partition == topic.partitions.end()) return false;
   if (unavailable.kind == FaultKind::missing_partition) {
     topic.partitions.erase(partition);
   } else {
     partition->error_code = ErrorCode::leader_not_available;
     partition->leader_id = -1;
   }
+  return true;
 }
 
 }  // namespace
@@ -304,45 +305,48 @@ bool UnavailablePartition::covers(const std::string& partition) const {
   return partition == topic + "-" + std::to_string(index);
 }
 
-void hide_partition(ApiKey api, const WireLog::Message& response,
+bool hide_partition(ApiKey api, const WireLog::Message& response,
                     const UnavailablePartition& unavailable, const WireLog& wire) {
   using namespace protocol;
+  bool has_hidden = false;
   const auto hide = [&](auto& topic, const std::string& name, const Uuid& id, auto index) {
     for (auto& partition : topic.partitions) {
-      if (unavailable.covers(wire.partition_name(name, id, partition.*index)))
-        fail_partition(partition, ErrorCode::not_leader_or_follower);
+      if (!unavailable.covers(wire.partition_name(name, id, partition.*index))) continue;
+      fail_partition(partition, ErrorCode::not_leader_or_follower);
+      has_hidden = true;
     }
   };
 
   switch (api) {
     case ApiKey::metadata:
       for (auto& topic : message_as<MetadataResponse>(response).topics) {
-        if (topic.name == unavailable.topic) hide_in_metadata(topic, unavailable);
+        if (topic.name == unavailable.topic) has_hidden |= hide_in_metadata(topic, unavailable);
       }
-      return;
+      break;
     case ApiKey::fetch:
       for (auto& topic : message_as<FetchResponse>(response).responses)
         hide(topic, topic.topic, topic.topic_id, &FetchResponse::Topic::Partition::partition_index);
-      return;
+      break;
     case ApiKey::share_fetch:
       for (auto& topic : message_as<ShareFetchResponse>(response).responses)
         hide(topic, "", topic.topic_id, &ShareFetchResponse::Topic::Partition::partition_index);
-      return;
+      break;
     case ApiKey::share_acknowledge:
       for (auto& topic : message_as<ShareAcknowledgeResponse>(response).responses)
         hide(topic, "", topic.topic_id,
              &ShareAcknowledgeResponse::Topic::Partition::partition_index);
-      return;
+      break;
     case ApiKey::list_offsets:
       for (auto& topic : message_as<ListOffsetsResponse>(response).topics)
         hide(topic, topic.name, {}, &ListOffsetsResponse::Topic::Partition::partition_index);
-      return;
+      break;
     case ApiKey::offset_for_leader_epoch:
       for (auto& topic : message_as<OffsetForLeaderEpochResponse>(response).topics)
         hide(topic, topic.topic, {}, &OffsetForLeaderEpochResponse::Topic::Partition::partition);
-      return;
-    default: return;
+      break;
+    default: break;
   }
+  return has_hidden;
 }
 
 }  // namespace faultline::harness

@@ -40,7 +40,8 @@ struct UnavailablePartition {
 
 /// Marks the partition as unavailable in Metadata, and fails each read of it with
 /// NOT_LEADER_OR_FOLLOWER. `wire` provides the topic ids.
-void hide_partition(protocol::ApiKey api, const WireLog::Message& response,
+/// Returns: whether the response had the partition.
+bool hide_partition(protocol::ApiKey api, const WireLog::Message& response,
                     const UnavailablePartition& unavailable, const WireLog& wire);
 
 }  // namespace faultline::harness

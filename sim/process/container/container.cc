@@ -288,7 +288,10 @@ void Container::note_read(const std::string& path) {
 
 // Writes the container's own copy of /etc/hosts. The open must not follow a symbolic link, because
 // the kernel would resolve the link in the real root.
-Result<> Container::set_resolvable(bool resolvable) {
+Result<> Container::set_resolvable(bool resolvable, std::function<void()> on_miss) {
+  if (on_miss) on_miss_.push_back(std::move(on_miss));
+  if (resolvable) on_miss_.clear();
+
   note_change("/etc/hosts");
   const std::string text = hosts_file(options_, resolvable);
   const Descriptor file(
@@ -325,6 +328,9 @@ Result<> Container::put_file(const std::string& name, std::string_view content) 
 
 void Container::note_unknown_host(std::string host) {
   constexpr std::size_t hosts_max = 16;
+  if (std::ranges::contains(options_.hosts, host)) {
+    for (const std::function<void()>& on_miss : on_miss_) on_miss();
+  }
   if (!host.empty() && notes.unknown_hosts.size() < hosts_max)
     notes.unknown_hosts.insert(std::move(host));
 }

@@ -10,6 +10,7 @@
 //   IPC       is new at each start, as in Docker
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -72,7 +73,7 @@ class Container {
   std::string take_file(const std::string& name, std::size_t bytes_max) const;
   void note_unknown_host(std::string host);
   /// Rewrites /etc/hosts, with or without the other hosts. Errors: io_error.
-  Result<> set_resolvable(bool resolvable);
+  Result<> set_resolvable(bool resolvable, std::function<void()> on_miss);
 
   const MachineOptions& options() const { return options_; }
   /// Returns the program's root directory, which is opened with O_PATH.
@@ -111,6 +112,7 @@ class Container {
   Descriptor vdso_file_;
   Descriptor raw_socket_;
   pid_t init_ = -1;
+  std::vector<std::function<void()>> on_miss_;  // See Machine::set_resolvable().
 };
 
 }  // namespace faultline::sim::process

@@ -101,6 +101,16 @@ def test_only_the_named_threads_are_late():
     assert "1 late_thread" in run(0, late('thread = "timer-a"')).text
 
 
+def test_a_thread_that_never_wakes_is_not_held_back():
+    def warnings(thread):
+        fault = f'fault = [{{ at = "2s", kind = "late_thread", for = "1s", thread = "{thread}" }}]'
+        idle = RACY.replace("listener =", 'start("idler", lambda: time.sleep(99))\nlistener =')
+        return run(0, with_store(f'duration = "4s"\n{fault}\n', python(idle) + " named")).text
+
+    assert "(late_thread at 2s) had no effect" in warnings("idler")
+    assert "had no effect" not in warnings("timer-a")
+
+
 def test_the_fault_is_not_injected_if_there_is_no_such_thread():
     assert "(late_thread at 2s) was not injected" in run(0, late('thread = "wroker"')).text
 
