@@ -1,0 +1,1 @@
+faultline_test(cli DEPS cli)
