@@ -40,7 +40,8 @@ def idle_faults(folder, faults):
     """`faults` has the time, the kind and the other keys of each."""
     text = (
         'duration = "20s"\ntopic = [{ name = "out", partitions = 2 }]\n[[program]]\nname = "w"\n'
-        f'command = {json.dumps([PYTHON, "-c", WRITER])}\nwrites = ["out"]\nconfirms = "confirmed"\n'
+        f"command = {json.dumps([PYTHON, '-c', WRITER])}\n"
+        'writes = ["out"]\nconfirms = "confirmed"\n'
     )
     for at, kind, keys in faults:
         text += f'[[fault]]\nat = "{at}s"\nnode = "w-0"\nkind = "{kind}"\n{keys}\n'
