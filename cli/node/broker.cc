@@ -20,8 +20,8 @@
 #include "cli/node/data_paths.h"
 #include "cli/node/key_file.h"
 #include "cli/node/server_process.h"
-#include "cli/node/service_manager.h"
 #include "cli/node/volumes.h"
+#include "harness/real/readiness.h"
 
 namespace faultline::cli {
 namespace {
@@ -95,7 +95,7 @@ Result<> serve(RealWorld& world, Env& env, const BrokerOptions& options, const B
                broker.cluster_id(), world.backend_name());
     print_limits(config);
     std::fflush(stdout);
-    notify_ready();
+    harness::notify_ready();
   };
   const std::vector<FurtherDisk> further = open_further_disks(world, data_directories(config));
   if (!config.in_container) return run_broker(env, config, stop, watch, further);

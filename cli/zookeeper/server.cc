@@ -11,7 +11,7 @@
 #include "cli/common/process_limits.h"
 #include "cli/node/key_file.h"
 #include "cli/node/server_process.h"
-#include "cli/node/service_manager.h"
+#include "harness/real/readiness.h"
 #include "version.inc"
 #include "zookeeper/server/memory_limit.h"
 #include "zookeeper/server/run_server.h"
@@ -134,7 +134,7 @@ Result<> serve_zookeeper(const ZooKeeperOptions& options) {
                                  : fmt::format("one of {} servers", config.members.size());
     fmt::print("faultline zookeeper {} ready on {} ({})\n", config.id, to_string(address), role);
     std::fflush(stdout);
-    notify_ready();
+    harness::notify_ready();
   };
   const auto read_key = [&] { return read_key_file(key_file_in(config.data_directory)); };
   zookeeper::ReadConfig read_config;

@@ -1,4 +1,4 @@
-#include "cli/node/service_manager.h"
+#include "harness/real/readiness.h"
 
 #include <fmt/core.h>
 #include <sys/socket.h>
@@ -12,7 +12,7 @@
 #include <string_view>
 #include <system_error>
 
-namespace faultline::cli {
+namespace faultline::harness {
 namespace {
 
 /// A `socket_name` that begins with '@' is in the abstract namespace. Returns: 0, or an errno.
@@ -45,4 +45,4 @@ void notify_ready() {
   }
 }
 
-}  // namespace faultline::cli
+}  // namespace faultline::harness

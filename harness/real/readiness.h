@@ -3,9 +3,9 @@
 // NOTIFY_SOCKET.
 #pragma once
 
-namespace faultline::cli {
+namespace faultline::harness {
 
 /// Does nothing without NOTIFY_SOCKET. A failure is printed on stderr, and the server goes on.
 void notify_ready();
 
-}  // namespace faultline::cli
+}  // namespace faultline::harness
