@@ -445,26 +445,18 @@ Result<> LocalCluster::start_one(ClusterNode& node) {
   share_memory_among(state_.nodes.size());
 
   keep_room_in_log(log_of(node.id));
-  std::error_code no_log_yet;
-  const std::uintmax_t log_bytes = std::filesystem::file_size(log_of(node.id), no_log_yet);
-  log_begins_[node.id] = no_log_yet ? 0 : log_bytes;
-
-  node.process = TRY(start_process(command, path + "/log"));
+  harness::ReadinessListener readiness = TRY(harness::ReadinessListener::open());
+  node.process = TRY(start_process(command, path + "/log", {readiness.variable()}));
+  readiness_.insert_or_assign(node.id, std::move(readiness));
   node.is_meant_to_run = true;
   return save();
 }
 
-// Looks in the node's own log. The other brokers may not have noticed the restart yet, so their
+// Only the node itself can tell. The other brokers may not have noticed the restart yet, so their
 // responses may describe the node's previous process.
-bool LocalCluster::has_said_ready(std::int32_t id) const {
-  const auto begins = log_begins_.find(id);
-  if (begins == log_begins_.end()) return true;
-  std::ifstream log(log_of(id));
-  log.seekg(static_cast<std::streamoff>(begins->second));
-  for (std::string line; std::getline(log, line);) {
-    if (line.starts_with("faultline ") && line.find(" ready on ") != std::string::npos) return true;
-  }
-  return false;
+bool LocalCluster::has_said_ready(std::int32_t id) {
+  const auto started = readiness_.find(id);
+  return started == readiness_.end() || started->second.has_heard_ready();
 }
 
 // Copies the cluster key into a new data directory. A directory also counts as new if it was

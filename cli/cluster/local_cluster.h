@@ -16,6 +16,7 @@
 #include "cli/cluster/cluster_security.h"
 #include "cli/cluster/cluster_state.h"
 #include "cli/cluster/cluster_view.h"
+#include "harness/real/readiness.h"
 #include "quorum/raft/types.h"
 #include "sim/proxy/free_port.h"
 
@@ -134,7 +135,7 @@ class LocalCluster {
   Result<std::vector<std::string>> prepare_zookeeper(const ClusterNode& node) const;
   Result<> check_settings() const;
   Result<> start_one(ClusterNode& node);
-  bool has_said_ready(std::int32_t id) const;
+  bool has_said_ready(std::int32_t id);
   /// Polls the cluster at `addresses` until `missing(view)` returns an empty string.
   /// Errors: timed_out, with the text from `missing`; closed if a node in `ids` has exited.
   Result<> wait_until(const std::vector<std::int32_t>& ids, const std::vector<Endpoint>& addresses,
@@ -148,8 +149,8 @@ class LocalCluster {
   const std::string directory_;
   const std::unique_ptr<ClusterLock> lock_;
   ClusterState state_;
-  /// For each node that this object started, the size of its log before the start.
-  std::map<std::int32_t, std::uintmax_t> log_begins_;
+  /// For each node that this object started, the listener of its latest start.
+  std::map<std::int32_t, harness::ReadinessListener> readiness_;
 };
 
 }  // namespace faultline::cli

@@ -65,12 +65,14 @@ Error failed(std::string_view what, int error) {
 
 }  // namespace
 
-Result<Process> start_process(const std::vector<std::string>& command, const std::string& log) {
+Result<Process> start_process(const std::vector<std::string>& command, const std::string& log,
+                              const std::vector<std::string>& environment) {
   const sim::process::Descriptor output(
       ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
   if (!output) return failed(log, errno);
 
-  const pid_t pid = TRY(sim::process::start_command({command}, {.output = output.number()}));
+  const pid_t pid =
+      TRY(sim::process::start_command({command, environment}, {.output = output.number()}));
   const std::optional<ProcessStat> stat = stat_of(pid);
   if (!stat) return Error(Errc::io_error, "/proc does not show the process that was just started");
   return Process{pid, stat->beginning};

@@ -23,8 +23,9 @@ struct Process {
 enum class ProcessState : std::uint8_t { gone, running, paused };
 
 /// Starts a program without a terminal; what it prints is appended to `log`.
-/// Errors: io_error; not_found; resource_exhausted.
-Result<Process> start_process(const std::vector<std::string>& command, const std::string& log);
+/// `environment` has NAME=VALUE. Errors: io_error; not_found; resource_exhausted.
+Result<Process> start_process(const std::vector<std::string>& command, const std::string& log,
+                              const std::vector<std::string>& environment = {});
 
 /// Returns `gone` if the process has ended, even if its parent has not noticed yet or another
 /// process now has its pid.

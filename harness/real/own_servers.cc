@@ -8,6 +8,7 @@
 
 #include "harness/campaign/encoding.h"
 #include "harness/real/proxied_network.h"
+#include "harness/real/readiness.h"
 #include "harness/real/real_servers.h"
 #include "harness/scenario/scenario_file.h"
 #include "reports/json_text.h"
@@ -195,6 +196,7 @@ Result<> serve_own_server(const Scenario& scenario, std::uint64_t seed, const st
       tell_roles(env, *deployment, name, roles, status);
     });
     fmt::print(stderr, "\nfaultline {} ready on {}\n", serve_command, name);
+    notify_ready();
     server(env);
   });
 }

@@ -87,6 +87,9 @@ class RealServer {
     is_started_ = true;
     ++starts_;
 
+    TaskGroup tasks(env.tasks);
+    tasks.spawn("readiness", [&] { follow_readiness(node); });
+
     // Killing the node unwinds this fiber.
     struct Kill {
       RealServer& server;
@@ -105,6 +108,13 @@ class RealServer {
     while (!process_->exit()) TRY(sleep_until(env.clock.now() + exit_poll_interval));
     kill.has_seen_exit = true;
     return *process_->exit();
+  }
+
+  // It goes on reading after the server is ready, because a full socket would block the sender.
+  void follow_readiness(sim::proxy::ProxyNode& node) {
+    ReadinessListener& readiness = process_->readiness();
+    while (node.await(readiness.socket(), POLLIN))
+      is_ready_ = readiness.has_heard_ready() && is_started_ && !restart_;
   }
 
   Result<> await_previous_process(Env& env) {
@@ -144,8 +154,6 @@ class RealServer {
         return;
       }
       if (on_line_ && on_line_(name_, line)) return;
-      if (line.starts_with("faultline ") && line.find(" ready on ") != std::string_view::npos)
-        is_ready_ = !restart_;
       last_line_ = line;
       std::vector<PrintedLine>& log = run_.result.program.logs[name_];
       if (log.size() < kept_lines_max) log.push_back({run_.world.now(), last_line_});

@@ -16,14 +16,16 @@ Result<std::unique_ptr<ServerProcess>> ServerProcess::start(const RealSite& site
                    site.server.empty() ? sim::process::own_executable() : site.server);
   sim::process::Pipe output = sim::process::Pipe::open();
   if (!output.reading) return Error(Errc::resource_exhausted, "no pipe could be opened");
+  ReadinessListener readiness = TRY(ReadinessListener::open());
+  const sim::process::Command command{std::move(arguments), {readiness.variable()}, directory};
 
   // A server reads no input, so it holds the lifeline as its stdin.
-  const pid_t child = TRY(sim::process::start_command({std::move(arguments), {}, directory},
-                                                      {.output = output.writing.number(),
-                                                       .input = site.lifeline,
-                                                       .group = site.process_group,
-                                                       .orphan_signal = SIGKILL}));
-  return std::unique_ptr<ServerProcess>(new ServerProcess(child, std::move(output.reading)));
+  const pid_t child = TRY(sim::process::start_command(command, {.output = output.writing.number(),
+                                                                .input = site.lifeline,
+                                                                .group = site.process_group,
+                                                                .orphan_signal = SIGKILL}));
+  return std::unique_ptr<ServerProcess>(
+      new ServerProcess(child, std::move(output.reading), std::move(readiness)));
 }
 
 ServerProcess::~ServerProcess() {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/real/readiness.h"
 #include "harness/scenario/scenario.h"
 #include "sim/process/descriptor.h"
 #include "sim/process/machine.h"
@@ -28,6 +29,7 @@ class ServerProcess {
   pid_t id() const { return id_; }
   /// Its stdout and stderr.
   const sim::process::Descriptor& output() const { return output_; }
+  ReadinessListener& readiness() { return readiness_; }
   /// Has no effect once exit() has returned a value.
   void signal(int number) const;
   /// Does not block. Returns nothing while the process runs.
@@ -36,10 +38,12 @@ class ServerProcess {
   sim::process::Exit wait();
 
  private:
-  ServerProcess(pid_t id, sim::process::Descriptor output) : id_(id), output_(std::move(output)) {}
+  ServerProcess(pid_t id, sim::process::Descriptor output, ReadinessListener readiness)
+      : id_(id), output_(std::move(output)), readiness_(std::move(readiness)) {}
 
   const pid_t id_;
   const sim::process::Descriptor output_;
+  ReadinessListener readiness_;
   std::optional<sim::process::Exit> exit_;
 };
 

@@ -79,6 +79,19 @@ class Run(Case):
         (log,) = page_data(self.folder / "out/s-real-seed-1/report.html")["logs"]
         return [one["leader"] for one in log["leaders"]["items"] if one["at"] < 6]
 
+    def run_with_server(self, script, status):
+        server = self.folder / "server"
+        server.write_text(f'#!/bin/sh\n[ "$1" = broker ] || exec "{FAULTLINE}" "$@"\n{script}\n')
+        server.chmod(0o700)
+        self.variables["FAULTLINE_REAL_SERVER"] = str(server)
+        text = 'duration = "200ms"\ncluster = { brokers = 1 }\ntopic = [{ name = "orders" }]\n'
+        return self.run_real(text + 'producer = [{ name = "writer" }]\n', status=status)
+
+    @pytest.mark.ci
+    def test_a_server_that_prints_nothing_is_ready_by_its_notification(self):
+        result = self.run_with_server(f'exec "{FAULTLINE}" "$@" >/dev/null', status=0)
+        self.assertGreater(result["impact"]["acks_all"]["records"], 0)
+
     def test_acks_1_loses_records_in_both_worlds(self):
         for world in ((), ("--real",)):
             ran = self.call(0, "run", "acks-1-loss", "--json", "--out", "out", *world)

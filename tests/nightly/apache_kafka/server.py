@@ -49,6 +49,11 @@ def format_node(node):
     subprocess.run([*JAVA, "kafka.tools.StorageTool", *arguments], check=True)
 
 
+def notify_ready():
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as sender:
+        sender.sendto(b"READY=1", os.environ["NOTIFY_SOCKET"].replace("@", "\0", 1))
+
+
 def serve(node):
     """The JVM takes over this process, so that it gets the signals of the faults."""
     server = os.getpid()
@@ -59,7 +64,7 @@ def serve(node):
     while os.getppid() == server:
         with socket.socket() as probe:
             if probe.connect_ex((host, int(port))) == 0:
-                print(f"faultline has Apache Kafka ready on {host}:{port}")
+                notify_ready()
                 return
         time.sleep(0.2)
 

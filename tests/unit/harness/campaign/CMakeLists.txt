@@ -1,1 +1,1 @@
-faultline_test(campaign DEPS campaign broker_system)
+faultline_test(campaign DEPS campaign real broker_system)
