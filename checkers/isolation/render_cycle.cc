@@ -130,7 +130,7 @@ std::string cycle_text(const TransactionHistory& history, const Cycle& cycle) {
   return text + "That is a cycle.";
 }
 
-std::string cycle_json(const TransactionHistory& history, const Cycle& cycle) {
+nlohmann::ordered_json cycle_json(const TransactionHistory& history, const Cycle& cycle) {
   nlohmann::ordered_json steps = nlohmann::ordered_json::array();
   for (const CycleStep& step : cycle.steps) {
     nlohmann::ordered_json json{
@@ -155,10 +155,7 @@ std::string cycle_json(const TransactionHistory& history, const Cycle& cycle) {
     steps.push_back(std::move(json));
   }
 
-  const nlohmann::ordered_json json{
-      {"anomaly", cycle.anomaly}, {"failure", cycle.failure}, {"steps", std::move(steps)}};
-  // Keys and values may be any bytes. Invalid UTF-8 must not stop the report.
-  return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+  return {{"anomaly", cycle.anomaly}, {"failure", cycle.failure}, {"steps", std::move(steps)}};
 }
 
 std::string cycle_dot(const TransactionHistory& history, const Cycle& cycle,

@@ -373,10 +373,8 @@ class FileChecker {
     }
 
     outcome_.extra["cycles"] = nlohmann::ordered_json::array();
-    for (const transactions::Cycle& cycle : result.cycles) {
-      outcome_.extra["cycles"].push_back(
-          nlohmann::ordered_json::parse(cycle_json(read.history, cycle)));
-    }
+    for (const transactions::Cycle& cycle : result.cycles)
+      outcome_.extra["cycles"].push_back(cycle_json(read.history, cycle));
     outcome_.details = reports::findings_text(result.verdict, nullptr);
     if (task_.picture && !result.cycles.empty())
       outcome_.dot = cycle_dot(read.history, result.cycles.front());

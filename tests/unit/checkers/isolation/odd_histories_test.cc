@@ -1,5 +1,6 @@
 // Tests histories that no well-behaved test produces. The checker must return a result without
 // crashing, and must claim nothing that it cannot know.
+#include <nlohmann/json.hpp>
 #include <vector>
 
 #include "base/random.h"
@@ -185,7 +186,7 @@ TEST_CASE("transactions: an arbitrary history gets a verdict") {
       options.workload = workload;
       options.register_orders = {true, true, true};
       const TransactionVerdict verdict = check_transactions(history, options);
-      for (const Cycle& cycle : verdict.cycles) REQUIRE(cycle_json(history, cycle).front() == '{');
+      for (const Cycle& cycle : verdict.cycles) REQUIRE(cycle_json(history, cycle).is_object());
     }
   }
 }

@@ -1,6 +1,7 @@
 // Tests how a cycle is rendered for people and for programs.
 #include "checkers/isolation/render_cycle.h"
 
+#include <nlohmann/json.hpp>
 #include <set>
 #include <string>
 
@@ -55,7 +56,7 @@ TEST_CASE("cycle: JSON and Graphviz describe the same cycle") {
   const TransactionHistory history = build(half_seen());
   const Cycle cycle = check_transactions(history, {}).cycles.at(0);
   CHECK(
-      cycle_json(history, cycle) ==
+      cycle_json(history, cycle).dump() ==
       R"({"anomaly":"G-single","failure":true,"steps":[{"op":1,"process":1,)"
       R"("transaction":"op 1 {read(k0) -> [1] read(k1) -> []}",)"
       R"("dependency":"rw","key":"k1","value":"nil","newer":"1","because":"T1 found nothing in k1, to which T2 appended 1"},)"
@@ -91,7 +92,7 @@ TEST_CASE(
   CHECK(cycle.failure);
   REQUIRE(cycle.steps.size() == 2);
   CHECK(
-      cycle_json(history, cycle) ==
+      cycle_json(history, cycle).dump() ==
       R"({"anomaly":"read-atomic-cycle","failure":true,"steps":[{"op":0,"process":0,)"
       R"("transaction":"op 0 {append(k0, 1) append(k1, 1)}","dependency":"commit","key":"k1","reader":1,)"
       R"("because":"T1 must commit before the initial state: op 1 {read(k0) -> [1] read(k1) -> []} could see T1 )"
