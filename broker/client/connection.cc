@@ -119,8 +119,12 @@ ClientResult<Version> Connection::version_of(ApiKey key, Version version_max) co
   const auto common =
       number < core_->common_versions.size() ? core_->common_versions[number] : std::nullopt;
   if (!common || common->first > version_max) {
-    return Error(Errc::unsupported, fmt::format("{}: the broker at {} {}", protocol::to_string(key),
-                                                to_string(peer()), no_common_version));
+    ClientError error =
+        Error(Errc::unsupported,
+              fmt::format("{}: the broker at {} speaks no version of it that this client does",
+                          protocol::to_string(key), to_string(peer())));
+    error.is_unlisted = true;
+    return error;
   }
   return std::min(common->second, version_max);
 }

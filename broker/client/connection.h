@@ -29,10 +29,6 @@
 
 namespace faultline::client {
 
-/// How the error of a request ends that the broker does not list.
-inline constexpr std::string_view no_common_version =
-    "speaks no version of it that this client does";
-
 /// The version limit for calls that need no particular version.
 inline constexpr protocol::Version highest_version = protocol::never;
 

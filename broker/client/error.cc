@@ -107,6 +107,10 @@ bool ClientError::wants_metadata() const {
   return is_transport() ? retriable() : client::wants_metadata(code);
 }
 
+std::string_view code_name(const ClientError& error) {
+  return error.is_transport() ? to_string(error.transport.code) : protocol::to_string(error.code);
+}
+
 std::string to_string(const ClientError& error) {
   std::string text = error.is_transport() ? to_string(error.transport)
                                           : std::string(protocol::to_string(error.code));

@@ -24,6 +24,8 @@ struct ClientError {
   /// Human-readable context, such as the topic, the setting or the broker's own message.
   std::string detail;
   bool definite = true;  // Whether it is certain that no attempt of the operation took effect.
+  /// Whether the broker lists no version of the request that this client speaks.
+  bool is_unlisted = false;
 
   ClientError() = default;
   /// Wraps an error that occurred before anything was sent, such as bad arguments, no memory or no
@@ -49,6 +51,9 @@ struct ClientError {
   /// Returns whether this client's metadata of the topic are out of date.
   bool wants_metadata() const;
 };
+
+/// Returns the name of the broker's code, or else of the transport's, such as "timed_out".
+std::string_view code_name(const ClientError& error);
 
 /// Returns text such as "NOT_LEADER_OR_FOLLOWER: orders-3 (outcome unknown)".
 std::string to_string(const ClientError& error);

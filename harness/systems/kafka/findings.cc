@@ -133,14 +133,17 @@ checkers::Guarantees guarantees_of(const RunState& state, const checkers::LogPro
 }
 
 // Without these counts, "100 % of the acknowledged records were read" hides the refused ones.
-void count_failed_sends(RunResult& result) {
+void count_failed_sends(const RunState& state) {
+  RunResult& result = state.run.result;
   const checkers::LogHistory& history = result.history;
   std::map<std::string, std::uint64_t> by_error;
   for (const checkers::LogOperation& send : history.operations) {
     if (send.error == 0 || send.told() == checkers::Outcome::ok || history.sent_by(send).empty())
       continue;
     const std::string& error = history.errors[send.error];
-    by_error[error.substr(0, std::min(error.find(':'), error.find(" (")))] +=
+    // A reason of the workload itself, such as an abort on purpose, has no code.
+    const auto code = state.error_codes.find(error);
+    by_error[code == state.error_codes.end() ? error : std::string(code->second)] +=
         history.sent_by(send).size();
   }
   for (const auto& [error, records] : by_error)
@@ -317,7 +320,7 @@ void collect_findings(RunState& state, const Evidence& evidence) {
   name_answering_brokers(state, answers, result.log);
   count_examined(state, promises, evidence);
   count_share_records(result);
-  count_failed_sends(result);
+  count_failed_sends(state);
   if (state.groups.fenced_calls > 0)
     result.metrics.push_back({"fenced_calls",
                               "calls of producers were refused because their epoch was over",

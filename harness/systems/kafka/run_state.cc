@@ -31,10 +31,7 @@ bool is_refused_login(protocol::ErrorCode code) {
 
 }  // namespace
 
-bool is_unlisted(const client::ClientError& error) {
-  return error.is_transport() && error.transport == Errc::unsupported &&
-         error.transport.detail.ends_with(client::no_common_version);
-}
+bool is_unlisted(const client::ClientError& error) { return error.is_unlisted; }
 
 RunState::RunState(Run& of_run)
     : WorkloadState(of_run.scenario, of_run.world.root_random(),
@@ -115,6 +112,7 @@ void RunState::report(const checkers::RuleSet& set, std::vector<checkers::Findin
 }
 
 void RunState::check_error(const std::string& node, const client::ClientError& error) {
+  error_codes.try_emplace(to_string(error), code_name(error));
   if (is_unlisted(error) && has_program_brokers(scenario)) return;
   const bool unforeseen = error.code == protocol::ErrorCode::unknown_server_error;
   const bool nonsense = error.is_transport() &&
@@ -156,9 +154,8 @@ void RunState::observe(const std::string& node, const client::ObservedCall& call
 
 void RunState::unexpected_error_at(const std::string& node, const client::ClientError& error,
                                    const std::string& context) {
-  const std::string_view code =
-      error.is_transport() ? to_string(error.transport.code) : to_string(error.code);
-  unexpected_error(node, "client-error/" + std::string(code), context + to_string(error));
+  unexpected_error(node, "client-error/" + std::string(code_name(error)),
+                   context + to_string(error));
 }
 
 client::ClusterConfig RunState::cluster_config(const std::string& client_id,

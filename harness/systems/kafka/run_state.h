@@ -182,6 +182,9 @@ struct RunState : WorkloadState {
   std::uint32_t conformance_tests = 0;  // The number of tests that have started.
   /// Whether the final audit, after the last power loss of all servers, has begun.
   bool auditing = false;
+  /// The name of the code of each error that check_error() has seen, by its entry in
+  /// LogHistory::errors.
+  std::map<std::string, std::string_view> error_codes;
 };
 
 }  // namespace faultline::harness
