@@ -157,10 +157,11 @@ void RecordedClient::connected(const Endpoint& server) {
 
 void RecordedClient::sent(const zookeeper::Request& request) {
   const std::string text = to_string(request);
-  Step& step = history_.unanswered.emplace_back(Step{.sent = state_.now(),
-                                                     .at = state_.now(),
-                                                     .path = request.operation.path,
-                                                     .request = text.substr(0, text.find(' '))});
+  Step& step =
+      history_.unanswered.emplace_back(Step{.sent = state_.now(),
+                                            .at = state_.now(),
+                                            .path = request.operation.path,
+                                            .request = std::string(name_of(request.code()))});
   add_change(request.operation, client_.session(), step);
   for (const zookeeper::Operation& part : request.multi) add_change(part, client_.session(), step);
   if (request.code() == zookeeper::OpCode::close) {
