@@ -52,6 +52,8 @@ struct Finding {
   std::string variant{};
   std::vector<Subject> also_about{};  // Additional subjects, such as the consumer group.
   std::vector<CycleNode> cycle{};     // This field is set if the anomaly is a dependency cycle.
+  /// The sentence without its details. It is set if the rule's promise says too little.
+  std::string headline{};
 };
 
 /// The number of times that an anomaly occurred. The findings list only the first few instances of

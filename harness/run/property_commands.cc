@@ -31,10 +31,11 @@ std::vector<std::string_view> lines_with_text(std::string_view output) {
 
 checkers::Finding violation_in(const std::string& line, const checkers::PropertyCommand& property,
                                const checkers::LogHistory& history, std::size_t operation_count) {
-  checkers::Finding finding{
-      .anomaly = std::string(checkers::anomaly::property_violated),
-      .sentence = property_label(property) +
-                  (property.name.empty() ? " printed the violation: " : " is violated: ") + line};
+  const std::string headline = property_label(property) +
+                               (property.name.empty() ? " printed the violation" : " is violated");
+  checkers::Finding finding{.anomaly = std::string(checkers::anomaly::property_violated),
+                            .sentence = headline + ": " + line,
+                            .headline = headline};
 
   static const RE2 mention(R"(\bop (\d+))");
   re2::StringPiece rest(line);

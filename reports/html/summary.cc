@@ -47,9 +47,7 @@ void set_finding(Summary& summary, const checkers::Finding& finding,
   // headline.
   if (rule.checker == "program")
     told.resize(std::min({told.size(), told.find(": it "), told.find(": in the flow of ")}));
-  // The rule's promise says nothing about the user's property, so its name is the better headline.
-  if (finding.anomaly == checkers::anomaly::property_violated && told.size() > max_headline_bytes)
-    told.resize(std::min(told.size(), told.find(": ")));
+  if (told.size() > max_headline_bytes) told = finding.headline;
   summary.headline = !told.empty() && told.size() <= max_headline_bytes
                          ? told
                          : "A guarantee is violated: “" + summary.promise + "”";

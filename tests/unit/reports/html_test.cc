@@ -16,6 +16,24 @@ bool contains(const std::string& text, std::string_view part) {
   return text.find(part) != std::string::npos;
 }
 
+std::string headline_for(const checkers::Finding& finding) {
+  Summary summary;
+  summary.explanation.chain = {{Cause::Kind::violation, 1s, "", "", to_text(finding.sentence)}};
+  set_finding(summary, finding, nullptr);
+  return summary.headline;
+}
+
+TEST_CASE("summary: a sentence that is too long yields to the finding's own headline") {
+  checkers::Finding finding{.anomaly = std::string(checkers::anomaly::property_violated),
+                            .sentence = "'orders: paid once' is violated: op 3",
+                            .headline = "'orders: paid once' is violated"};
+  CHECK(headline_for(finding) == "'orders: paid once' is violated: op 3");
+  finding.sentence += std::string(120, '3');
+  CHECK(headline_for(finding) == "'orders: paid once' is violated");
+  finding.headline.clear();
+  CHECK(headline_for(finding).starts_with("A guarantee is violated"));
+}
+
 // A client writes two lines, in pieces that do not end at line boundaries. It writes a third line
 // after the network is cut.
 void run_lines(sim::World& world) {
