@@ -449,8 +449,10 @@ class VerdictReporter {
     const AppFinding& found = result_.findings.emplace_back(
         AppFinding{std::string(rule), impact, first.cause, first.mistake, program_.name, first.fix,
                    first_error_line(), check, evidence.groups, ids_of_groups(broken, groups)});
-    checkers::Finding finding{
-        .anomaly = found.rule, .sentence = found.text(), .variant = found.mistake};
+    checkers::Finding finding{.anomaly = found.rule,
+                              .sentence = found.text(),
+                              .variant = found.mistake,
+                              .headline = impact};
     // The shrinker keeps the variant, and with it a fault that came when a storm had stalled the
     // program already.
     if (found.rule == program_rules::stalled && expectation_.program.input_flows)

@@ -43,11 +43,9 @@ void set_finding(Summary& summary, const checkers::Finding& finding,
   const std::vector<Cause>& chain = summary.explanation.chain;
   constexpr std::size_t max_headline_bytes = 120;
   std::string told = chain.empty() ? "" : chain.back().text;
-  // A finding about a program has the form "IMPACT: it ...". Only the impact goes into the
-  // headline.
-  if (rule.checker == "program")
-    told.resize(std::min({told.size(), told.find(": it "), told.find(": in the flow of ")}));
-  if (told.size() > max_headline_bytes) told = finding.headline;
+  // The headline of a program has only the impact, because the chain tells the cause.
+  const bool is_of_program = rule.checker == "program" && !finding.headline.empty();
+  if (told.size() > max_headline_bytes || (is_of_program && !told.empty())) told = finding.headline;
   summary.headline = !told.empty() && told.size() <= max_headline_bytes
                          ? told
                          : "A guarantee is violated: “" + summary.promise + "”";
