@@ -87,3 +87,12 @@ def test_the_quick_tier_and_the_shards_are_all_of_the_tier_ci(folder):
     tier = faultline(*words, **script).stdout.splitlines()
     assert len(ran) > 800
     assert sorted(ran) == sorted(line for line in tier if "::" in line)
+
+
+@pytest.mark.ci
+def test_pytest_collects_each_file_of_tests():
+    words = "-B", "-m", "pytest", "--collect-only", "-q", "--tier=all"
+    listed = faultline(*words, program=[sys.executable], cwd=ROOT / "tests").stdout.splitlines()
+    files = {str(it.relative_to(ROOT / "tests")) for it in (ROOT / "tests").rglob("test_*.py")}
+    written = {file for file in files if "testdata/" not in file and "node_modules/" not in file}
+    assert written - {line.split("::")[0] for line in listed} == set()

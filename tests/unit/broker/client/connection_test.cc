@@ -38,7 +38,7 @@ TEST_CASE("connection: the highest version that both sides support is used") {
     CHECK(simulated.cluster.last_version[ApiKey::metadata] == 5);
     CHECK(*opened.connection->version_of(ApiKey::fetch) == 18);
     CHECK(opened.connection->version_of(ApiKey::fetch, 3).error().transport == Errc::unsupported);
-    CHECK(opened.connection->version_of(ApiKey::fetch, 3).error().is_unlisted);
+    CHECK(opened.connection->version_of(ApiKey::fetch, 3).error().unlisted_request == "Fetch");
   });
 }
 
