@@ -123,7 +123,7 @@ ClientResult<Version> Connection::version_of(ApiKey key, Version version_max) co
         Error(Errc::unsupported,
               fmt::format("{}: the broker at {} speaks no version of it that this client does",
                           protocol::to_string(key), to_string(peer())));
-    error.is_unlisted = true;
+    error.unlisted_request = protocol::to_string(key);
     return error;
   }
   return std::min(common->second, version_max);

@@ -24,8 +24,8 @@ struct ClientError {
   /// Human-readable context, such as the topic, the setting or the broker's own message.
   std::string detail;
   bool definite = true;  // Whether it is certain that no attempt of the operation took effect.
-  /// Whether the broker lists no version of the request that this client speaks.
-  bool is_unlisted = false;
+  /// The name of the request, if the broker lists no version of it that this client speaks.
+  std::string_view unlisted_request{};
 
   ClientError() = default;
   /// Wraps an error that occurred before anything was sent, such as bad arguments, no memory or no

@@ -31,7 +31,7 @@ bool is_refused_login(protocol::ErrorCode code) {
 
 }  // namespace
 
-bool is_unlisted(const client::ClientError& error) { return error.is_unlisted; }
+bool is_unlisted(const client::ClientError& error) { return !error.unlisted_request.empty(); }
 
 RunState::RunState(Run& of_run)
     : WorkloadState(of_run.scenario, of_run.world.root_random(),

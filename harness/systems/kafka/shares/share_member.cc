@@ -177,7 +177,7 @@ class ShareMemberLoad {
     if (const std::optional<client::ClientError>& error = exchange.error) {
       const bool is_lost = error->is_transport();
       request.outcome = is_lost ? history_outcome(*error) : share_outcome(error->code);
-      request.error = is_lost ? to_string(error->transport.code) : to_string(error->code);
+      request.error = client::code_name(*error);
       for (checkers::SharePart& part : request.parts) part.ack_outcome = request.outcome;
       state_.groups.last_errors[spec_.name] = to_string(*error);
       return;

@@ -58,8 +58,7 @@ checkers::LogRecord Recording::history_record(const client::ConsumerRecord& reco
 
 void Recording::check_error(const std::string& node, const client::ClientError& error) {
   if (error.is_cancelled()) return;
-  ++errors[std::string(error.is_transport() ? to_string(error.transport.code)
-                                            : to_string(error.code))];
+  ++errors[std::string(client::code_name(error))];
   last_errors[node] = to_string(error);
   lacks_right = lacks_right || is_lack_of_right(error.code);
   if (!denied && is_denial(error.code)) denied = node + " got " + to_string(error);

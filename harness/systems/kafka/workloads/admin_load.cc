@@ -153,9 +153,7 @@ class AdminLoad {
     if (!outcome && !one.has_ended()) {
       result.outcome = is_unlisted(outcome.error()) ? unsupported : undecided;
       result.detail = to_string(outcome.error());
-      if (result.outcome == unsupported)
-        result.detail =
-            outcome.error().transport.detail.substr(0, outcome.error().transport.detail.find(':'));
+      if (result.outcome == unsupported) result.detail = outcome.error().unlisted_request;
     }
     needs_new_brokers_ = result.outcome == undecided || result.has_broken_cluster;
     state_.on_test(result);
