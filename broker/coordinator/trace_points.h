@@ -9,5 +9,7 @@ namespace faultline::coordinator {
 inline constexpr TracePoint trace_offsets_expired{"group.offsets_expired", TraceLevel::info};
 /// A group without members and offsets was removed, so its generations begin again.
 inline constexpr TracePoint trace_group_expired{"group.expired", TraceLevel::info};
+/// A coordinator has forgotten an idle transactional id. `limit` is the setting that demanded it.
+inline constexpr TracePoint trace_transactional_id_expired{"txn.id_expired", TraceLevel::debug};
 
 }  // namespace faultline::coordinator

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "broker/coordinator/trace_points.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/replica/replicas.h"
 
@@ -22,6 +23,15 @@ bool is_harmless_if_stale(ErrorCode code) {
          code == ErrorCode::invalid_transaction_timeout;
 }
 
+void trace_expiries(Trace& trace, transaction::TransactionMachine& machine) {
+  for (const transaction::Expiry& expiry : machine.take_expiries()) {
+    const std::string_view limit = expiry.is_for_memory ? "transaction.coordinator.max.bytes"
+                                                        : "transactional.id.expiration.ms";
+    trace.emit(trace_transactional_id_expired,
+               {{"id", expiry.transactional_id}, {"idle_ms", expiry.idle / 1ms}, {"limit", limit}});
+  }
+}
+
 }  // namespace
 
 TransactionCoordinator::TransactionCoordinator(TransactionHost host, const BrokerConfig& config)
@@ -34,7 +44,12 @@ TransactionCoordinator::TransactionCoordinator(TransactionHost host, const Broke
               {.topic = metadata::transactions_topic,
                .make_machine =
                    [this] { return std::make_unique<transaction::TransactionMachine>(commons_); },
-               .stepped = [this](Shard& shard) { markers_.collect(shard); }}),
+               .stepped =
+                   [this](Shard& shard) {
+                     trace_expiries(host_.env.trace,
+                                    shard.machine<transaction::TransactionMachine>());
+                     markers_.collect(shard);
+                   }}),
       tasks_(host_.env.tasks),
       markers_(host_, tasks_),
       add_partitions_manager_(

@@ -2,6 +2,7 @@
 
 import json
 import re
+import sys
 
 import pytest
 
@@ -93,6 +94,35 @@ def test_a_retry_is_written_again_when_its_producer_id_has_expired(run, tmp_path
 
     chain = unwrapped(run("6s", text + TOPIC + 'checks.forbid = ["duplicate"]', status=1))
     assert "producer.id.expiration.ms" in chain
+
+
+IDLE_ID = 'cluster.config."transactional.id.expiration.ms" = {}\n'.format
+LAST_FAILED_TRANSACTION = """import json, sys
+events = map(json.loads, sys.stdin)
+failed = [it["op"] for it in events if it.get("f") == "txn" and it["type"] in ("fail", "info")]
+print(*(f"op {op} was not committed" for op in failed[-1:]), end="")
+"""
+
+
+def test_the_chain_of_a_failed_transaction_names_the_expiry_of_its_id(run):
+    text = TOPIC + 'producer = [{ name = "w", count = 3, transactional = true, every = "2s" }]\n'
+    assert run("7s", text + IDLE_ID(1000)).stdout.startswith("valid")
+
+    command = json.dumps([sys.executable, "-c", LAST_FAILED_TRANSACTION])
+    text += f'property = [{{ name = "commits", command = {command} }}]\n'
+    chain = unwrapped(run("7s", text + IDLE_ID(1000), status=1))
+    (client,) = re.findall(r"(w-\d) (?:aborted|left in doubt) the transaction", chain)
+    expiry = f"id {client} expire after 1000 idle ms (transactional.id.expiration.ms)"
+    assert expiry in chain
+
+    on_purpose = run("7s", text + IDLE_ID(3000), "--set=producer[0].abort='1/2'", status=1)
+    assert "expire" not in on_purpose.stdout
+
+
+def test_the_chain_of_a_stall_names_the_expiry_of_a_transactional_id(run):
+    text = TWO_TOPICS + WRITER + 'pipeline = [{ name = "p", to = "out" }]\n' + IDLE_ID(1)
+    chain = unwrapped(run("1s", text + 'liveness.bound = "3s"', status=3))
+    assert "(transactional.id.expiration.ms)" in chain
 
 
 OLD_TIMESTAMPS = """cluster.config."log.retention.check.interval.ms" = 2000

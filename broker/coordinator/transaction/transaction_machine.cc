@@ -133,6 +133,7 @@ void TransactionMachine::complete(Step& step, const std::string& id) {
 void TransactionMachine::expire_oldest(Step& step) {
   ENSURE(!idle_.empty());
   const std::string id(idle_.begin()->second);
+  expiries_.push_back({id, step.now - find(id)->since, idle_.begin()->first > step.now});
   step.write({encode_key(id), std::nullopt});
   erase(id);
 }

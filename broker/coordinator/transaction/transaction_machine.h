@@ -49,6 +49,13 @@ struct Decision {
   std::int64_t offset = 0;  // The offset of the Prepare* record.
 };
 
+/// A transactional id that the coordinator has forgotten.
+struct Expiry {
+  std::string transactional_id;
+  Duration idle{};
+  bool is_for_memory = false;  // Whether it went before transactional.id.expiration.ms.
+};
+
 /// The parameters of an EndTxn request.
 struct Ending {
   Producer producer;
@@ -112,6 +119,9 @@ class TransactionMachine final : public coordinator::StateMachine {
 
   // --- views ---
 
+  /// Returns the ids that have expired since the last call.
+  std::vector<Expiry> take_expiries() { return std::exchange(expiries_, {}); }
+
   const Entries& entries() const { return entries_; }
   const Entry* find(std::string_view id) const;
   /// Returns an upper bound on the memory of this machine.
@@ -153,6 +163,7 @@ class TransactionMachine final : public coordinator::StateMachine {
   Timers ongoing_;  // The ongoing transactions, ordered by their deadlines.
   Timers idle_;     // The idle transactional ids, ordered by their expiry times.
   std::vector<Decision> decisions_;
+  std::vector<Expiry> expiries_;
 };
 
 }  // namespace faultline::transaction

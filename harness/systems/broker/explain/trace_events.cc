@@ -132,6 +132,7 @@ constexpr auto phrases = std::to_array<std::pair<std::string_view, std::string_v
      "(producer.id.expiration.ms)"},
     {"txn.decided", "decided the transaction of {id}: {state} in producer epoch {epoch}"},
     {"txn.completed", ""},
+    {"txn.id_expired", "let the transactional id {id} expire after {idle_ms} idle ms ({limit})"},
     {"broker.registration_refused", ""},
     {"node.log_refused", ""},
     {"node.setting_not_in_force", ""},

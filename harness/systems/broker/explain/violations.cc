@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "broker/coordinator/trace_points.h"
 #include "broker/log/trace_points.h"
 #include "harness/faults/words.h"
 #include "harness/systems/broker/deployment.h"
@@ -156,6 +157,27 @@ void add_expiry(Violation& violation, const checkers::Finding& finding,
            !event.offsets.empty() && event.offsets.front() > *violation.offset;
   });
   if (expiry != events.end()) violation.witness.emplace_back(*expiry).weight = Weight::alarming;
+}
+
+// An id expires between two transactions, and so outside the span of the one that fails. Adds the
+// expiries since the last commit of each client that has such a transaction in the witness.
+void add_id_expiries(Violation& violation, const checkers::Finding& finding,
+                     const checkers::LogHistory& history, std::span<const RunEvent> events) {
+  std::set<const RunEvent*> expiries;
+  for (const std::uint32_t index : finding.witness) {
+    const LogOperation& failed = history.operations[index];
+    if (failed.kind != OperationKind::txn || failed.outcome == checkers::Outcome::ok) continue;
+    std::set<std::uint32_t> commit;
+    add_last_before(history, index, OperationKind::txn, commit);
+    const Time since = commit.empty() ? Time{} : history.operations[*commit.begin()].completed;
+    const Subject id = about::transaction(history.names.process(failed.process));
+    for (const RunEvent& event : events) {
+      if (event.kind == coordinator::trace_transactional_id_expired.name && event.is_about(id) &&
+          since <= event.at && event.at <= reports::end_of(failed))
+        expiries.insert(&event);
+    }
+  }
+  for (const RunEvent* expiry : expiries) violation.witness.push_back(*expiry);
 }
 
 // Adds the time spans of the witness's operations to `violation`. Returns whether any of them is a
@@ -310,6 +332,7 @@ void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& 
     violation.witness = witness_events(finding, result.history);
   add_holds(violation, finding, result.history);
   add_expiry(violation, finding, events);
+  add_id_expiries(violation, finding, result.history, events);
 
   const auto want = [&](bool wanted, const Subject& subject, Weight least = Weight::routine) {
     if (wanted) violation.interests.push_back({subject, least});

@@ -136,6 +136,26 @@ TEST_CASE_METHOD(Desk,
   CHECK(known().state == State::prepare_abort);
 }
 
+TEST_CASE_METHOD(Desk, "txn: an expiry is reported once, with its idle time and its reason") {
+  REQUIRE(init().has_value());
+  pass(24h - 1ms);
+  CHECK(machine->take_expiries().empty());
+
+  const bool is_memory_short = GENERATE(false, true);
+  if (is_memory_short) {
+    commons.bytes_max = commons.bytes;
+    id = "newcomer";
+    REQUIRE(init().has_value());
+  }
+  pass(1ms);
+  const std::vector<Expiry> expiries = machine->take_expiries();
+  REQUIRE(expiries.size() == 1);
+  CHECK(expiries[0].transactional_id == "payments");
+  CHECK(expiries[0].idle == (is_memory_short ? 24h - 1ms : 24h));
+  CHECK(expiries[0].is_for_memory == is_memory_short);
+  CHECK(machine->take_expiries().empty());
+}
+
 TEST_CASE_METHOD(Desk, "txn: an idle id expires, a prepared one does not") {
   REQUIRE(end(begin(), true, 2).has_value());
   pass(48h);
