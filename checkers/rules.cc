@@ -106,10 +106,11 @@ constexpr std::array built_in_rules{
     Rule{anomaly::stale_request_accepted, safety, "coordinators",
          "a request from a replaced broker, group member or producer has no effect",
          "KIP-380; KIP-447; KIP-848; KIP-98"},
-    Rule{
-        anomaly::expired_early, safety, "coordinators",
-        "a broker's session, a member's session and a transaction last at least for their timeouts",
-        "KIP-631; KIP-62; KIP-98"},
+    Rule{anomaly::expired_early, safety, "coordinators",
+         "a broker's session, a member's session and a transaction last at least for their "
+         "timeouts, "
+         "and a group's offsets for as long as a member subscribes to their topic",
+         "KIP-631; KIP-62; KIP-98; KIP-211"},
     Rule{anomaly::expiry_overdue, safety, "coordinators",
          "a broker's session, a member's session and a transaction end when their timeouts have "
          "passed",

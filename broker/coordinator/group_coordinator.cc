@@ -33,7 +33,7 @@ void trace_note(const CoordinatorHost& host, const group::Note& note) {
                         {{"group", note.group_id}, {"generation", note.number}, {"to", note.text}});
     case group::Note::offsets_expired:
       return trace.emit(trace_offsets_expired,
-                        {{"group", note.group_id}, {"offsets", note.number}});
+                        {{"group", note.group_id}, {"topic", note.text}, {"offsets", note.number}});
     case group::Note::expired: return trace.emit(trace_group_expired, {{"group", note.group_id}});
     case group::Note::over_budget:
       return host.replicas.limit_refusals().note(host.env, write_limits::groups, note.group_id);

@@ -5,7 +5,7 @@
 
 namespace faultline::coordinator {
 
-/// Offsets of a group have passed offsets.retention.minutes.
+/// The offsets of a group for one topic have passed offsets.retention.minutes.
 inline constexpr TracePoint trace_offsets_expired{"group.offsets_expired", TraceLevel::info};
 /// A group without members and offsets was removed, so its generations begin again.
 inline constexpr TracePoint trace_group_expired{"group.expired", TraceLevel::info};

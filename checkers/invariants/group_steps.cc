@@ -8,6 +8,17 @@
 
 namespace faultline::checkers {
 
+std::vector<Finding> check_offset_expiry(const std::string& group, const std::string& topic,
+                                         const std::set<std::string>& subscribed) {
+  std::vector<Finding> findings;
+  if (!subscribed.contains(topic)) return findings;
+  add(findings, {anomaly::expired_early, "offsets"}, {},
+      "the offsets of group {} for {} expire, although a member subscribes to that topic", group,
+      topic);
+  findings.back().also_about = {{"group", group}};
+  return findings;
+}
+
 std::vector<Finding> GroupWatch::observe(GroupStep step) {
   std::vector<Finding> findings;
   if (has_begun_) check_sender(step, findings);

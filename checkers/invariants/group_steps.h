@@ -6,6 +6,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -42,6 +43,11 @@ struct GroupStep {
   std::int32_t epoch = 0;
   std::vector<std::pair<std::string_view, GroupMember>> members{};  // Sorted by id.
 };
+
+/// Checks a step in which the offsets of `group` for `topic` have expired. A client's history
+/// cannot show that a member without commits was subscribed all the time.
+std::vector<Finding> check_offset_expiry(const std::string& group, const std::string& topic,
+                                         const std::set<std::string>& subscribed);
 
 class GroupWatch {
  public:

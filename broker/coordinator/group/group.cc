@@ -1,3 +1,4 @@
+#include <map>
 #include <utility>
 
 #include "broker/coordinator/group/group.h"
@@ -107,7 +108,7 @@ void Group::expire(GroupContext& context) {
       classic && !has_members() ? classic->state_since_ms() : INT64_MIN;
 
   std::optional<std::set<std::string>> in_use;
-  const auto before = std::ssize(offsets.entries());
+  std::map<std::string, std::int64_t> expired;  // By topic.
   for (auto at = offsets.entries().begin(); at != offsets.entries().end();) {
     const auto& [partition, entry] = *at++;
     if (!entry.pending.empty()) continue;
@@ -119,11 +120,12 @@ void Group::expire(GroupContext& context) {
       continue;
     if (!in_use) in_use = subscribed_topics();
     if (!in_use) return;
-    if (!in_use->contains(partition.topic)) delete_offset(context, partition);
+    if (in_use->contains(partition.topic)) continue;
+    ++expired[partition.topic];
+    delete_offset(context, partition);
   }
 
-  if (const auto expired = before - std::ssize(offsets.entries()); expired > 0)
-    context.note(Note::offsets_expired, expired);
+  for (const auto& [topic, count] : expired) context.note(Note::offsets_expired, count, topic);
 
   if (has_members() || !promised.empty() || !offsets.entries().empty()) return;
   if (classic || consumer) context.note(Note::expired, 0);

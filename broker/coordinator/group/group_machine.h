@@ -51,6 +51,7 @@ class GroupMachine final : public coordinator::StateMachine {
   std::vector<std::string> durable_state() const override;
   /// Returns the notes that steps have made since the last call.
   std::vector<Note> take_notes() { return std::exchange(notes_, {}); }
+  const std::vector<Note>& notes() const { return notes_; }
 
   // Members (group_machine_members.cc). join() and sync() respond through deferred(), in this step
   // or a later one.

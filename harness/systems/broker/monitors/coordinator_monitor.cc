@@ -87,6 +87,18 @@ checkers::GroupStep group_step_of(const coordinator::Step& step) {
   return seen;
 }
 
+// The coordinator takes the notes after the monitor has seen the step.
+void check_offset_expiries(BrokerState& state, const group::GroupMachine& machine) {
+  for (const group::Note& note : machine.notes()) {
+    if (note.kind != group::Note::offsets_expired) continue;
+    const auto found = machine.groups().find(note.group_id);
+    if (found == machine.groups().end()) continue;
+    if (const auto subscribed = found->second.subscribed_topics())
+      state.report(rule_sets::group_steps,
+                   checkers::check_offset_expiry(note.group_id, note.text, *subscribed));
+  }
+}
+
 checkers::TransactionState transaction_state_of(const transaction::Transaction& logged) {
   return {static_cast<checkers::TransactionState::Phase>(logged.state),
           {logged.producer.id, logged.producer.epoch},
@@ -154,6 +166,7 @@ void CoordinatorMonitor::group_stepped(coordinator::Shard& shard, const coordina
     shares_.group_stepped(shard, step);
     if (step.cause->kind != StepCause::share_write) observe_group(shard, step, step.cause->key);
   }
+  check_offset_expiries(state_, shard.machine<group::GroupMachine>());
   answers_.woke(shard, step, shard.machine<group::GroupMachine>().deferred().newest());
 }
 

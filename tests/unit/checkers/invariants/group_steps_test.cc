@@ -65,6 +65,12 @@ TEST_CASE("group steps: a new coordinator gives each member a whole session") {
         "expired-early/member");
 }
 
+TEST_CASE("group steps: offsets may expire only for a topic to which no member subscribes") {
+  CHECK(check_offset_expiry("g", "t", {}).empty());
+  CHECK(check_offset_expiry("g", "t", {"other"}).empty());
+  CHECK(ids_of(check_offset_expiry("g", "t", {"other", "t"})) == "expired-early/offsets");
+}
+
 TEST_CASE("group steps: a partition has one holder, and the epoch does not go back") {
   GroupStep step = group_step(GroupStep::Kind::other, 1s);
   step.members.emplace_back("b", step.members[0].second);
