@@ -104,6 +104,7 @@ print(*(f"op {op} was not committed" for op in failed[-1:]), end="")
 """
 
 
+@pytest.mark.ci
 def test_the_chain_of_a_failed_transaction_names_the_expiry_of_its_id(run):
     text = TOPIC + 'producer = [{ name = "w", count = 3, transactional = true, every = "2s" }]\n'
     assert run("7s", text + IDLE_ID(1000)).stdout.startswith("valid")

@@ -1,1 +1,2 @@
-faultline_test(log_checker HOT INCLUDES ../invariants DEPS log_checker checkers LIBS rapidcheck)
+faultline_test(log_checker HOT INCLUDES ../invariants
+  DEPS log_checker share_checker checkers LIBS rapidcheck)

@@ -4,11 +4,12 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
-#include <random>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "base/random.h"
 #include "catch2.h"
 #include "checkers/history.h"
 #include "checkers/log/check_log.h"
@@ -46,12 +47,16 @@ class TimedHistory {
     recorder_.set_group(id, "g");
     recorder_.complete_listing(id, now_, Outcome::ok, std::vector{record(offset)});
   }
-  void send(const LogRecord& sent, Outcome outcome = Outcome::ok) {
+  void send(const LogRecord& sent, Outcome outcome = Outcome::ok, std::int32_t process = 9) {
     const RecordAttributes keyed{.key = 7};
     const OperationId id =
-        recorder_.invoke_send(9, now_, std::span(&sent, 1), std::span(&keyed, 1));
+        recorder_.invoke_send(process, now_, std::span(&sent, 1), std::span(&keyed, 1));
     const std::int64_t offset = outcome == Outcome::ok ? sent.offset : no_offset;
     recorder_.complete_send(id, now_, outcome, std::span(&offset, 1));
+  }
+  void send_pair(const LogRecord& first, const LogRecord& second) {
+    const OperationId id = recorder_.invoke_send(9, now_, std::vector{first, second});
+    recorder_.complete_send(id, now_, Outcome::ok, std::vector{first.offset, second.offset});
   }
   void process(std::int32_t process, std::int64_t offset) {
     const OperationId id = recorder_.invoke_txn(process, now_, {});
@@ -97,6 +102,25 @@ LogPromises with_expiries() {
   return promises;
 }
 
+// Calls `sample` with 400 seeds. It returns whether its history had the cause of an excuse, and
+// both answers must be common.
+template <class Sample>
+void for_excused_and_unexcused(Sample sample) {
+  constexpr int seeds = 400;
+  int excused = 0;
+  for (int seed = 0; seed < seeds; ++seed) {
+    INFO("seed " << seed);
+    RandomStream random(static_cast<std::uint64_t>(seed));
+    excused += sample(random) ? 1 : 0;
+  }
+  CHECK(excused > seeds / 10);
+  CHECK(excused < seeds * 9 / 10);
+}
+
+std::int64_t sampled_in(RandomStream& random, std::int64_t low, std::int64_t high) {
+  return random.between(low, high);
+}
+
 }  // namespace
 
 TEST_CASE("expiry: a fetch may find nothing only after the retention, and never an older offset") {
@@ -118,12 +142,9 @@ TEST_CASE("expiry: a fetch may find nothing only after the retention, and never 
 }
 
 TEST_CASE("expiry: a missing offset is excused exactly if a coordinator could have let it expire") {
-  int excused = 0;
-  constexpr int seeds = 400;
-  for (int seed = 0; seed < seeds; ++seed) {
-    std::mt19937 random(static_cast<std::uint32_t>(seed));
+  for_excused_and_unexcused([](RandomStream& random) {
     LogPromises promises = with_expiries();
-    const bool is_classic = random() % 2 == 0;
+    const bool is_classic = random.chance({1, 2});
     if (!is_classic) promises.member_epoch_groups = {"g"};
 
     // The member is in the group from each join to its last commit in that generation.
@@ -133,10 +154,10 @@ TEST_CASE("expiry: a missing offset is excused exactly if a coordinator could ha
     history.commit(1, generation, 5);
     const Time committed = history.now();
     bool could_expire = false;
-    for (auto steps = random() % 5; steps > 0; --steps) {
-      const Duration time = 1s * static_cast<std::int64_t>(1 + random() % 80);
+    for (auto steps = random.below(5); steps > 0; --steps) {
+      const Duration time = 1s * sampled_in(random, 1, 80);
       history.wait(time);
-      if (random() % 2 == 0) {
+      if (random.chance({1, 2})) {
         could_expire |= (is_classic ? time : history.now() - committed) >= 60s;
         history.join(1, generation += 2);
       }
@@ -147,12 +168,9 @@ TEST_CASE("expiry: a missing offset is excused exactly if a coordinator could ha
     history.wait(1s);
     history.commit(1, generation, 0, /*is_empty=*/true);
 
-    INFO("seed " << seed);
     CHECK(history.found(promises) == (could_expire ? "" : "lost-commit! "));
-    excused += could_expire ? 1 : 0;
-  }
-  CHECK(excused > seeds / 10);
-  CHECK(excused < seeds * 9 / 10);
+    return could_expire;
+  });
 }
 
 TEST_CASE("expiry: a pipeline may process a record again only after its offset has expired") {
@@ -196,6 +214,43 @@ TEST_CASE("resets: a member may skip only from a deleted position, and only up t
   CHECK(found(ResetToEnd{"g", 1, PartitionIndex(0), no_offset, 4, at}) == violation);
 }
 
+TEST_CASE("resets: a skip is excused exactly by the member's own reset from a deleted position") {
+  for_excused_and_unexcused([](RandomStream& random) {
+    constexpr std::int64_t end = 8;
+    const std::int64_t position = sampled_in(random, 1, 3);
+    const std::int64_t log_start = sampled_in(random, 0, 5);
+    const std::int64_t resumed = sampled_in(random, std::max(position, log_start) + 1, end - 1);
+    TimedHistory history;
+    std::vector<LogRecord> kept;
+    for (std::int64_t offset = 0; offset < end; ++offset) {
+      history.send(TimedHistory::record(offset));
+      if (offset >= log_start) kept.push_back(TimedHistory::record(offset));
+    }
+    for (std::int64_t offset = 0; offset < end; ++offset) {
+      if (offset < position || offset >= resumed) history.process(1, offset);
+    }
+    history.read_all(kept);
+
+    ResetToEnd reset{"g", 1, PartitionIndex(0), position, resumed, history.now()};
+    const std::uint64_t flaw = random.below(8);
+    if (flaw == 0) reset.group = "other";
+    if (flaw == 1) reset.process = 2;
+    if (flaw == 2) --reset.to;
+    LogPromises promises = with_expiries();
+    promises.exactly_once_groups = {"g"};
+    promises.retention = {
+        {.partition = PartitionIndex(0), .log_start = log_start, .deleted_below = log_start}};
+    promises.resets = {reset};
+
+    const bool is_own_choice = position < log_start && flaw > 2;
+    const std::string found = history.found(promises);
+    INFO(found);
+    CHECK(found.contains('!') == !is_own_choice);
+    if (is_own_choice) CHECK(found == "lost-by-group ");
+    return is_own_choice;
+  });
+}
+
 TEST_CASE("expiry: a retry may be appended again only after its producer was idle for the time") {
   const auto found = [](Duration idle, bool writes_meanwhile) {
     TimedHistory history;
@@ -220,6 +275,104 @@ TEST_CASE("expiry: a retry may be appended again only after its producer was idl
   CHECK(found(60s, false) == "duplicate ");
   CHECK(found(58s, false) == "duplicate! sequence-repeated! ");
   CHECK(found(60s, true) == "duplicate! sequence-out-of-order! sequence-repeated! ");
+}
+
+TEST_CASE("expiry: a second copy is excused exactly if its own producer was idle just before") {
+  for_excused_and_unexcused([](RandomStream& random) {
+    TimedHistory history;
+    std::vector<LogRecord> log{TimedHistory::record(0)};
+    std::vector<RecordAttributes> numbers{{.producer = 9, .sequence = 0, .epoch = 0}};
+    history.send(log.front(), Outcome::indefinite);
+    Time appended = history.now();
+    for (auto sends = random.below(5); sends > 0; --sends) {
+      history.wait(1s * sampled_in(random, 1, 70));
+      const std::int32_t sender = random.chance({1, 2}) ? 9 : 7;
+      history.send(log.emplace_back(TimedHistory::record(std::ssize(log))), Outcome::ok, sender);
+      const auto sequence = std::ranges::count(numbers, sender, &RecordAttributes::producer);
+      numbers.push_back(
+          {.producer = sender, .sequence = static_cast<std::int32_t>(sequence), .epoch = 0});
+      if (sender == 9) appended = history.now();
+    }
+    history.wait(1s * sampled_in(random, 1, 70));
+    log.push_back({PartitionIndex(0), std::ssize(log), log.front().value});
+    numbers.push_back(RecordAttributes(numbers.front()));
+    history.read_all(log, numbers);
+
+    LogPromises promises = with_expiries();
+    promises.idempotent_processes = {7, 9};
+    const bool is_forgotten = history.now() - appended >= 60s;
+    const std::string found = history.found(promises);
+    INFO(found);
+    CHECK(found.contains('!') == !is_forgotten);
+    return is_forgotten;
+  });
+}
+
+TEST_CASE("expiry: batches of a producer may be out of order only after it was idle for the time") {
+  const Duration idle = GENERATE(Duration(59s), Duration(60s));
+  const std::vector log{TimedHistory::record(0), TimedHistory::record(1), TimedHistory::record(2)};
+  LogPromises promises = with_expiries();
+  promises.idempotent_processes = {9};
+  promises.indefinite_in_order = false;
+  promises.key_order = true;
+  TimedHistory history;
+  history.send(log[0]);
+  history.wait(idle);
+  const auto unless_forgotten = [&](const char* names) { return idle >= 60s ? "" : names; };
+
+  SECTION("a send overtakes one that is pending") {
+    history.send(log[2], Outcome::indefinite);
+    history.send(log[1]);
+    history.read_all(log);
+    CHECK(history.found(promises) == unless_forgotten("key-reordered! "));
+  }
+  SECTION("no expiry lets a send overtake one that was acknowledged") {
+    history.send(log[2]);
+    history.send(log[1]);
+    history.read_all(log);
+    CHECK(history.found(promises) == "key-reordered! nonmonotonic-send! ");
+  }
+  SECTION("the batches of one send change places") {
+    history.send_pair(log[2], log[1]);
+    history.read_all(log);
+    CHECK(history.found(promises) == unless_forgotten("int-nonmonotonic-send! "));
+  }
+  SECTION("an earlier epoch appends") {
+    history.send(log[1]);
+    history.read_all({log[0], log[1]}, {{.producer = 1, .sequence = 0, .epoch = 1},
+                                        {.producer = 1, .sequence = 0, .epoch = 0}});
+    CHECK(history.found(promises) == unless_forgotten("zombie-append! "));
+  }
+}
+
+TEST_CASE("key order: any order is excused in which only timed-out, unfenced sends are overtaken") {
+  for_excused_and_unexcused([](RandomStream& random) {
+    std::vector<LogRecord> log;
+    for (std::int64_t offset = 0; offset < 5; ++offset) log.push_back(TimedHistory::record(offset));
+    std::vector<LogRecord> sent = log;
+    const std::uint64_t moved = random.below(4);
+    std::swap(sent[moved], sent[moved + 1 + random.below(4 - moved)]);
+
+    LogPromises promises;
+    promises.key_order = true;
+    promises.indefinite_in_order = false;
+    const bool is_idempotent = random.chance({1, 4});
+    promises.unfenced_processes = {is_idempotent ? 7 : 9};
+
+    TimedHistory history;
+    bool is_possible = true;
+    for (auto one = sent.begin(); one != sent.end(); ++one) {
+      const bool times_out = random.chance({2, 3});
+      history.send(*one, times_out ? Outcome::indefinite : Outcome::ok);
+      const bool is_overtaken = std::any_of(
+          one, sent.end(), [&](const LogRecord& later) { return later.offset < one->offset; });
+      if (is_overtaken && (is_idempotent || !times_out)) is_possible = false;
+    }
+    history.read_all(log);
+
+    CHECK(history.found(promises).contains("key-reordered!") == !is_possible);
+    return is_possible;
+  });
 }
 
 TEST_CASE("key order: only a send without idempotence that has timed out may land late") {
