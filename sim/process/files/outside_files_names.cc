@@ -6,6 +6,7 @@
 #include <sys/sendfile.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
 #include <map>
 
@@ -25,6 +26,11 @@ bool can_come_back(mode_t mode) { return S_ISREG(mode) || S_ISDIR(mode); }
 std::string absolute_path_of(const FileName& name) {
   const std::string directory = name.directory.path();
   return (directory == "/" ? "" : directory) + "/" + name.name;
+}
+
+// Linux empties that directory at each boot, so no old name returns to it.
+bool is_shared_memory(const FileName& name) {
+  return absolute_path_of(name).starts_with(std::string(shared_directory) + "/");
 }
 
 bool copy_removed(const NameChange& change, const Descriptor& to) {
@@ -68,7 +74,7 @@ bool undo_names(const NameChange& change, const FileName& name, const FileName& 
   };
   switch (change.kind) {
     case NameChange::Kind::create:
-      return ::unlinkat(name.directory.number(), name.name.c_str(), 0) == 0;
+      return ::unlinkat(name.directory.number(), name.name.c_str(), 0) == 0 || errno == ENOENT;
     case NameChange::Kind::remove: return bring_back(change, name);
     case NameChange::Kind::rename:
       return move_back(RENAME_NOREPLACE) && (!change.removed || bring_back(change, name));
@@ -96,7 +102,7 @@ Descriptor OutsideFiles::hold(const FileName& name) const {
 }
 
 void OutsideFiles::after_remove(const FileName& name, Descriptor removed) {
-  if (!removed || !can_come_back(removed.status().st_mode)) return;
+  if (!removed || !can_come_back(removed.status().st_mode) || is_shared_memory(name)) return;
   record({.kind = NameChange::Kind::remove,
           .path = absolute_path_of(name),
           .removed = std::move(removed)});
@@ -104,7 +110,7 @@ void OutsideFiles::after_remove(const FileName& name, Descriptor removed) {
 
 void OutsideFiles::after_rename(const FileName& from, const FileName& to, unsigned flags,
                                 Descriptor removed) {
-  if (!is_outside(to.directory)) return;
+  if (!is_outside(to.directory) || is_shared_memory(to)) return;
   const bool is_exchange = (flags & RENAME_EXCHANGE) != 0;
   // A rename between two names of one file changes nothing.
   if (!is_exchange && from.status().st_nlink > 0) return;

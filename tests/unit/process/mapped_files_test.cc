@@ -447,6 +447,14 @@ TEST_CASE("outside files: one more file does not change what a power loss leaves
   CHECK(outcomes.size() > 2);
 }
 
+TEST_CASE("outside files: a removed name does not return to /dev/shm", "[ci]") {
+  const std::string removes = R"(
+open("/dev/shm/x", "w").write("x"); os.sync(); os.unlink("/dev/shm/x")
+)";
+  CHECK(after_power_losses(removes, R"(print(os.path.exists("/dev/shm/x")))") ==
+        Outcomes{"False\n"});
+}
+
 TEST_CASE("outside files: a power loss undoes the last changes of names, and reports it", "[ci]") {
   const std::string changes = R"(
 import sys
