@@ -253,7 +253,8 @@ class RealServers final : public Servers {
     if (const auto late = std::ranges::find_if_not(servers_, &RealServer::is_ready);
         late != servers_.end())
       return report(fmt::format("{} is not ready {} after {}", late->name(), format_duration(bound),
-                                is_first ? "its start" : "all faults had ended"));
+                                is_first ? "its start: it has not sent READY=1 to NOTIFY_SOCKET"
+                                         : "all faults had ended"));
     check_bypass();
     return were_ready_ = true;
   }
