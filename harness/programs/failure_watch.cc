@@ -77,7 +77,7 @@ void FailureWatch::take_mistake(LoggedMistake mistake, Sighted sighted) {
   const MetFaults met = without_survived(sighted.met, failure.words);
   if (run_.skips(explaining_fault(met, failure) != nullptr,
                  "exceptions in a server's log that followed a fault of its disk")) {
-    return run_.excuse({.signature = sighted.mistake.signature(),
+    return run_.excuse({.signature = program_ + " " + sighted.mistake.signature(),
                         .finding = finding_of(sighted, also_with_sound_disks),
                         .is_certain = names_met_error(met, failure.words)});
   }
@@ -93,6 +93,12 @@ void FailureWatch::take_mistake(LoggedMistake mistake, Sighted sighted) {
 bool FailureWatch::excuses_exit(const sim::process::Exit& exit, const Moment& moment,
                                 std::string words, checkers::Finding finding) {
   end_report();
+  // The last line is about an exit, but not about a signal.
+  const bool needs_last_line = finding.variant.empty() && exit.signal == 0;
+  std::string signature = fmt::format(
+      "{} {}: {}", program_, how_it_ended(exit),
+      needs_last_line ? constant_words(words.substr(words.rfind('\n') + 1)) : finding.variant);
+
   // The process has never worked, or it has reacted to its last mistake.
   const bool is_of_mistake =
       last_mistake_ && (!moment.was_ready || moment.at - last_mistake_->moment.at <= reaction_time);
@@ -114,9 +120,9 @@ bool FailureWatch::excuses_exit(const sim::process::Exit& exit, const Moment& mo
   // A start may cut the damage off, and stop for what it has lost. So does each start after it.
   const bool is_repeated = start_of_damage_ + 1 == start_ && !words_of_damage_.empty() &&
                            words_of_damage_ == constant_words(words);
-  std::string signature = how_it_ended(exit) + ": " + finding.variant;
   if (fault == nullptr && !is_repeated) {
-    run_.result.unexcused.insert(std::move(signature));
+    // During the set-up, a server may end because another one is not up yet.
+    if (run_.has_begun()) run_.result.unexcused.insert(std::move(signature));
     return false;
   }
 
@@ -150,7 +156,7 @@ checkers::Finding FailureWatch::finding_of(const Sighted& sighted, std::string_v
 void FailureWatch::conclude() {
   end_report();
   for (const Sighted& sighted : std::exchange(unexplained_, {})) {
-    run_.result.unexcused.insert(sighted.mistake.signature());
+    run_.result.unexcused.insert(program_ + " " + sighted.mistake.signature());
     run_.report(finding_of(sighted));
   }
 }

@@ -30,9 +30,10 @@ class FailureWatch {
 
   /// `met_faults` returns what the running or the last process has met. `damages` counts the faults
   /// that have damaged the node's files.
-  FailureWatch(Run& run, std::string node, std::function<MetFaults()> met_faults,
-               std::function<std::uint64_t()> damages)
+  FailureWatch(Run& run, std::string program, std::string node,
+               std::function<MetFaults()> met_faults, std::function<std::uint64_t()> damages)
       : run_(run),
+        program_(std::move(program)),
         node_(std::move(node)),
         met_faults_(std::move(met_faults)),
         damages_(std::move(damages)) {}
@@ -65,6 +66,7 @@ class FailureWatch {
   checkers::Finding finding_of(const Sighted& sighted, std::string_view preface = "") const;
 
   Run& run_;
+  const std::string program_;
   const std::string node_;
   const std::function<MetFaults()> met_faults_;
   const std::function<std::uint64_t()> damages_;

@@ -29,12 +29,16 @@ Scenario with_sound_disks(Scenario sampled) {
     if (!fails_disk(fault.kind)) continue;
     fault.path.clear();
     fault.peer.clear();
+    if (fault.kind == FaultKind::restore_backup) {  // It restarts the server at its end.
+      Range<Duration>& start = fault.delay ? *fault.delay : fault.at;
+      start.low = start.high = start.low + fault.lasts->low;
+    }
     if (info_of(fault.kind).restart_after) {
       fault.kind = fault.kind == FaultKind::wipe ? FaultKind::power_loss : FaultKind::kill;
     } else {
-      // To remove the fault would remove its episode too.
+      // Without a fault that has an effect, its episode would be left out.
       fault.kind = FaultKind::slow_disk;
-      fault.latency = Range<Duration>{};
+      fault.latency = Range<Duration>{1ns, 1ns};
       fault.lasts = fault.lasts.value_or(Range<Duration>{1ms, 1ms});
     }
   }

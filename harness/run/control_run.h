@@ -8,7 +8,8 @@
 namespace faultline::harness {
 
 /// Returns the scenario in which each fault of a disk keeps its time, its target and its restart,
-/// and has no other effect. Requires: `sampled` is the explicit scenario of a run.
+/// and has no other effect. `found_anew` restarts its target, and not the others.
+/// Requires: `sampled` is the explicit scenario of a run.
 Scenario with_sound_disks(Scenario sampled);
 
 /// Turns each of RunResult::excused into a finding or an exemption. It makes a control run if one

@@ -67,6 +67,21 @@ def test_the_control_run_has_the_restarts_that_the_damage_has_caused(steps, stat
     run(status, server(script), client(), faults=[ROT])
 
 
+def test_the_control_run_has_the_episodes_of_the_damage():
+    script = f"""{ONCE}echo intact > log; sync; echo ready; sleep 2; {READS}
+    echo FATAL a bug; {FAILS}"""
+    head = 'checker = "set"\nepisodes.length = "3s"'
+    later = 'at = "2500ms", turn = 1, kind = "bit_rot", path = "log"'
+    text = run(LIVENESS, server(script), client(), faults=[ROT + ", turn = 1", later], head=head)
+    assert "as with sound disks" in text
+
+
+def test_another_exit_in_the_control_run_leaves_the_excuse():
+    checks = f'[ "$(cat log)" = intact ] || {{ echo bad checksum; {FAILS}; }}'
+    script = f"{ONCE}echo intact > log; sync; echo ready; sleep 1; {checks}; echo bored; {FAILS}"
+    run(VALID, server(script), client(), faults=[ROT])
+
+
 FULL = 'at = "500ms", kind = "disk_full", node = "store-0", for = "500ms"'
 FILLS = "echo ready; while head -c 9999 /dev/zero >> log 2> /dev/null; do sleep 0.1; done"
 

@@ -14,6 +14,7 @@ TEST_CASE("control run: each fault keeps its time, target and restart, and no di
     fault.kind = fault_infos()[random.below(fault_infos().size())].kind;
     fault.node = "store-" + std::to_string(random.below(3));
     fault.at.low = fault.at.high = random.between(Duration{}, Duration(9s));
+    fault.lasts = Range<Duration>{2s, 2s};
     fault.turn = random.between(0, 5);
   }
 
@@ -22,7 +23,8 @@ TEST_CASE("control run: each fault keeps its time, target and restart, and no di
   for (std::size_t i = 0; i < control.faults.size(); ++i) {
     const FaultSpec& before = stated.faults[i];
     const FaultSpec& fault = control.faults[i];
-    CHECK((fault.node == before.node && fault.at == before.at && fault.turn == before.turn));
+    CHECK((fault.node == before.node && fault.turn == before.turn));
+    CHECK(fault.at.low - before.at.low == (before.kind == restore_backup ? 2s : 0s));
     CHECK(info_of(fault.kind).restart_after.has_value() ==
           info_of(before.kind).restart_after.has_value());
     CHECK_FALSE(destroys_data(fault.kind));

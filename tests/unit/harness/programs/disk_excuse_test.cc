@@ -1,5 +1,6 @@
 #include "harness/programs/disk_excuse.h"
 
+#include <cerrno>
 #include <vector>
 
 #include "base/random.h"
@@ -45,10 +46,19 @@ TEST_CASE("disk excuse: mapped damage can be met at any time, and a missing file
   CHECK_FALSE(is_explained_by(MetKind::missing, {Time(10s), true, false, ""}));
 }
 
-TEST_CASE("disk excuse: a repaired file excuses only the start and a prompt reaction") {
+TEST_CASE("disk excuse: a repaired file excuses no complaint of a missing file") {
+  CHECK(is_explained_by(MetKind::repaired, {Time(12s), true, true, "was the log truncated?"}));
   CHECK(is_explained_by(MetKind::repaired, {Time(12s), false, false, "the log is too short"}));
   CHECK(is_explained_by(MetKind::repaired, {Time(10s + 1ms), true, false, "corrupt log"}));
   CHECK_FALSE(is_explained_by(MetKind::repaired, {Time(12s), true, false, "No such file"}));
+}
+
+TEST_CASE("disk excuse: only the very error that was met needs no control run") {
+  const sim::process::MetDiskFault full{.kind = MetKind::error, .path = "log", .error = ENOSPC};
+  CHECK(names_met_error({&full, 1}, "FATAL No space left on device"));
+  CHECK_FALSE(names_met_error({&full, 1}, "FATAL Input/output error"));
+  CHECK_FALSE(names_met_error({&full, 1}, "FATAL I/O error on a socket"));
+  CHECK_FALSE(names_met_error({}, "FATAL No space left on device"));
 }
 
 TEST_CASE("disk excuse: it needs a fault that was met, and never returns as time passes") {
