@@ -259,7 +259,8 @@ Campaign::Verdict Campaign::verdict_on_findings(reports::Outcome outcome) const 
     metrics +=
         fmt::format("; {} went beyond the fault model, where data may be lost and service may stop",
                     beyond_model);
-  if (!impact().any() || (!rule.empty() && !impact().leads_failure())) {
+  const bool has_failure = !rule.empty() || worst_seed() != nullptr;
+  if (!impact().any() || (has_failure && !impact().leads_failure())) {
     const std::string found = found_text(reports_, rule);
     if (impact().any()) metrics += "; " + impact_text(impact());
     return {word, found.empty() ? metrics : found + "; " + metrics};

@@ -62,6 +62,12 @@ def test_a_failure_comes_before_the_records_that_a_share_group_dropped(tmp_path)
     assert 0 < line.index("slow-produce") < line.index("a share group dropped")
 
 
+def test_dropped_records_do_not_pass_for_the_reason_of_a_missing_verdict(tmp_path):
+    text = QUEUE + 'property = [{ name = "p", command = ["sh", "-c", "exit 77"] }]'
+    said = run(tmp_path, text, ["share_group[0].reject='1/2'"], "--allow-commands", status=6)
+    assert said.stdout.startswith("no verdict: 1 of 1 seed; a share group dropped")
+
+
 def test_a_run_that_stalls_counts_the_same_replaced_records_as_one_that_ends(tmp_path):
     text = """duration = "4s"
         topic = [{ name = "orders", config = { "flush.messages" = 1000000 } }]
