@@ -248,6 +248,10 @@ def test_large_sends_are_written(run, keys):
         (["duration=100h"], ["producer[0]", "8 GiB", "'duration'"]),
         (["producer[0].batch=10000", "producer[0].value_bytes=1000000"], ["'value_bytes'"]),
         (["producer[0].value_bytes=2MiB"], ["value_bytes", "max.message.bytes"]),
+        (
+            ["cluster.config.max.decompressed.message.bytes=1", "producer[0].codecs=['lz4']"],
+            ["value_bytes", "max.decompressed.message.bytes"],
+        ),
         (["consumer[0].every=0s", "consumer[0].max_wait=0s"], ["every", "max_wait"]),
         (
             ["producer[0].every=0s", "producer[0].acks=0", "network.latency=0s"],
@@ -264,6 +268,12 @@ def test_a_size_that_cannot_work_is_refused_at_once(run, settings, words):
     options = (f"--set={setting}" for setting in settings)
     said = run("1s", TOPIC + WRITER + READER, "--check-only", *options, status=2).stderr
     assert all(word in said for word in words), said
+
+
+def test_a_transaction_may_meet_the_limit_on_compressed_records(run):
+    keys = 'transactional = true, codecs = ["lz4"], value_bytes = [20, 110], batch = 1'
+    limit = "--set=cluster.config.max.decompressed.message.bytes=110"
+    run("2s", TOPIC + READER + f'producer = [{{ name = "w", {keys} }}]', limit)
 
 
 def test_the_clients_of_zookeeper_have_a_limit_too(run):

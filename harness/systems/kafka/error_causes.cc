@@ -204,6 +204,8 @@ class ErrorEvidence {
     if (call_.code == message_too_large)
       return limits("max.message.bytes", "message.max.bytes") || has_oversized_values();
     if (call_.code == record_list_too_large) return limits("segment.bytes", "log.segment.bytes");
+    if (call_.code == invalid_record)
+      return limits("max.decompressed.message.bytes", "max.decompressed.message.bytes");
     return limits_future_timestamps(scenario_) ||
            limits("message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms") ||
            limits("message.timestamp.after.max.ms", "log.message.timestamp.after.max.ms");

@@ -104,8 +104,8 @@ class ErrorTable {
     ends(api, {message_too_large, record_list_too_large}, {record_limited, no_transaction},
          refused());
     ends(api, {invalid_timestamp}, {record_limited, no_transaction});
-    ends(api, {invalid_record, topic_authorization_failed, unknown_server_error}, {no_transaction},
-         refused());
+    ends(api, {invalid_record}, {record_limited, no_transaction}, refused());
+    ends(api, {topic_authorization_failed, unknown_server_error}, {no_transaction}, refused());
     ends(api, {producer_fenced}, causes_of_fencing());
     ends(api,
          {cluster_authorization_failed, transactional_id_authorization_failed, unsupported_version},

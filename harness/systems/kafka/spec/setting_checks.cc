@@ -130,6 +130,7 @@ class Conflicts {
     const Topic& topic = spec_.topics[index];
     const std::string path = item_path("topic", index);
     at_most(path + ".partitions", topic.partitions.high, "max.partitions");
+    check_compressed_records(topic);
     for (const auto& [key, broker_key] : {std::pair("max.message.bytes", "message.max.bytes"),
                                           {"segment.bytes", "log.segment.bytes"}}) {
       std::optional<std::int64_t> limit;
@@ -152,6 +153,21 @@ class Conflicts {
             producer.value_bytes.low + batch_overhead_bytes > *limit)
           add(item_path("producer", i) + ".value_bytes", "with its batch header above", name,
               *limit);
+      }
+    }
+  }
+
+  // The limit applies to each record of a compressed batch.
+  void check_compressed_records(const Topic& topic) {
+    constexpr std::string_view key = "max.decompressed.message.bytes";
+    for (const std::string_view text : topic_values(scenario_, topic.name, key, key, "")) {
+      const std::int64_t limit = integer_value<std::int64_t>(text).value_or(INT64_MAX);
+      for (std::size_t i = 0; i < spec_.producers.size(); ++i) {
+        const Producer& producer = spec_.producers[i];
+        if (writes_to(producer, topic.name) &&
+            !std::ranges::contains(producer.codecs, Codec::none) &&
+            producer.value_bytes.low >= limit)
+          add(item_path("producer", i) + ".value_bytes", "not below", key, limit);
       }
     }
   }
