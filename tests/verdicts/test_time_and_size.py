@@ -276,6 +276,15 @@ def test_a_transaction_may_meet_the_limit_on_compressed_records(run):
     run("2s", TOPIC + READER + f'producer = [{{ name = "w", {keys} }}]', limit)
 
 
+def test_zookeeper_replaces_a_lost_disk_with_a_short_tick(run):
+    text = """system = "zookeeper"
+        ensemble.tick = "20ms"
+        liveness.bound = "1s"
+        client = [{ workload = "register", every = "100ms" }]
+        fault = [{ at = "200ms", kind = "wipe", node = "leader", restart_after = "50ms" }]"""
+    run("500ms", text)
+
+
 def test_the_clients_of_zookeeper_have_a_limit_too(run):
     text = 'system = "zookeeper"\nclient = [{ workload = "register", count = 50, every = "1ms" }]'
     assert "8 GiB" in run("10h", text, "--check-only", status=2).stderr

@@ -54,7 +54,9 @@ bool change_voters(Replica& replica, const Members& members, const Clock& clock,
   while (replica.is_active_leader() && replica.state().configuration().members == members) {
     const raft::Rejection rejection = propose().rejection;
     if (rejection != raft::Rejection::awaiting_responses) return rejection == raft::Rejection::none;
-    if (!sleep_until(after(clock.now(), 20ms))) break;
+    // The responses count only for an election timeout, which may be shorter than this pause.
+    const Duration pause = std::min<Duration>(20ms, replica.core().config().heartbeat_interval);
+    if (!sleep_until(after(clock.now(), pause))) break;
   }
   return false;
 }
