@@ -65,7 +65,8 @@ inline ApiError api_error_of(const raft::ProposalOutcome& outcome) {
 
 template <class Propose>
 Outcome<> ControllerService::change_voters(Time deadline, Propose&& propose) {
-  constexpr Duration pause = 20ms;  // A voter that is alive usually responds within this time.
+  // A voter that is alive usually responds within 20 ms. That counts only for an election timeout.
+  const Duration pause = std::min<Duration>(20ms, node_.core().config().election_timeout / 2);
   for (;;) {
     const raft::ProposalOutcome outcome = TRY(Outcome<raft::ProposalOutcome>(propose()));
     if (outcome.rejection == raft::Rejection::none) return wait_committed(outcome.last, deadline);
