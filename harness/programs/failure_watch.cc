@@ -60,6 +60,13 @@ void FailureWatch::take_line(std::string_view line, const Moment& moment) {
   }
 }
 
+const std::string& FailureWatch::program() const {
+  for (const NodeNames& nodes : run_.topology.nodes_of_programs) {
+    if (std::ranges::contains(nodes, node_)) return nodes.front();
+  }
+  return node_;
+}
+
 void FailureWatch::end_report() {
   if (std::optional<LoggedMistake> mistake = reader_.finish())
     take_mistake(*std::move(mistake), report_began_);
@@ -77,7 +84,7 @@ void FailureWatch::take_mistake(LoggedMistake mistake, Sighted sighted) {
   const MetFaults met = without_survived(sighted.met, failure.words);
   if (run_.skips(explaining_fault(met, failure) != nullptr,
                  "exceptions in a server's log that followed a fault of its disk")) {
-    return run_.excuse({.signature = program_ + " " + sighted.mistake.signature(),
+    return run_.excuse({.signature = program() + " " + sighted.mistake.signature(),
                         .finding = finding_of(sighted, also_with_sound_disks),
                         .is_certain = names_met_error(met, failure.words)});
   }
@@ -96,7 +103,7 @@ bool FailureWatch::excuses_exit(const sim::process::Exit& exit, const Moment& mo
   // The last line is about an exit, but not about a signal.
   const bool needs_last_line = finding.variant.empty() && exit.signal == 0;
   std::string signature = fmt::format(
-      "{} {}: {}", program_, how_it_ended(exit),
+      "{} {}: {}", program(), how_it_ended(exit),
       needs_last_line ? constant_words(words.substr(words.rfind('\n') + 1)) : finding.variant);
 
   // The process has never worked, or it has reacted to its last mistake.
@@ -156,7 +163,7 @@ checkers::Finding FailureWatch::finding_of(const Sighted& sighted, std::string_v
 void FailureWatch::conclude() {
   end_report();
   for (const Sighted& sighted : std::exchange(unexplained_, {})) {
-    run_.result.unexcused.insert(program_ + " " + sighted.mistake.signature());
+    run_.result.unexcused.insert(program() + " " + sighted.mistake.signature());
     run_.report(finding_of(sighted));
   }
 }

@@ -30,10 +30,9 @@ class FailureWatch {
 
   /// `met_faults` returns what the running or the last process has met. `damages` counts the faults
   /// that have damaged the node's files.
-  FailureWatch(Run& run, std::string program, std::string node,
-               std::function<MetFaults()> met_faults, std::function<std::uint64_t()> damages)
+  FailureWatch(Run& run, std::string node, std::function<MetFaults()> met_faults,
+               std::function<std::uint64_t()> damages)
       : run_(run),
-        program_(std::move(program)),
         node_(std::move(node)),
         met_faults_(std::move(met_faults)),
         damages_(std::move(damages)) {}
@@ -61,12 +60,13 @@ class FailureWatch {
   /// Leaves out the damage with which an earlier start has worked, unless `words` name damage.
   MetFaults without_survived(MetFaults met, std::string_view words) const;
   void note_announcement(std::string_view line, Time at);
+  /// Returns the first node of this one's program. Two programs never have the same failure.
+  const std::string& program() const;
   void end_report();
   void take_mistake(LoggedMistake mistake, Sighted sighted);
   checkers::Finding finding_of(const Sighted& sighted, std::string_view preface = "") const;
 
   Run& run_;
-  const std::string program_;
   const std::string node_;
   const std::function<MetFaults()> met_faults_;
   const std::function<std::uint64_t()> damages_;

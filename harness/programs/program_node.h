@@ -169,7 +169,7 @@ class ProgramNode {
   std::uint64_t start_count_ = 0;
   std::uint64_t failures_ = 0;
   ProgramLog log_;
-  FailureWatch watch_{run_, program_.name, name_, [this] { return notes().met_disk_faults; },
+  FailureWatch watch_{run_, name_, [this] { return notes().met_disk_faults; },
                       [this] { return damages(); }};
   std::set<std::string> usual_warnings_;  // The constant words of those before the first fault.
   std::string kind_of_crash_;
