@@ -254,7 +254,10 @@ def test_a_hunt_gives_up_a_profile_that_the_brokers_refuse():
     assert "large gets no more runs: the cluster refuses to create orders" in alone.stderr
     assert alone.json["runs"] == 3
     both = faultline(*words, "--focus", saved(CLIENTS + KILL), status=1)
-    assert both.json["untested"] == ["large: no run proved anything"]
+    assert both.json["untested"] == [
+        "large: fault[0] (kill at 1s) had no effect in any run",
+        "large: no run proved anything",
+    ]
     assert (both.json["runs"], both.json["vacuous"]) == (8, 3)
 
 

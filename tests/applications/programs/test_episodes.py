@@ -22,9 +22,10 @@ pytestmark = [pytest.mark.ci, pytest.mark.usefixtures("folder")]
 LIVENESS = 3
 RACY = """
 import ctypes, os, queue, socket, sys, threading, time
+usual = open("/proc/self/comm", "rb").read().strip()
 def start(name, work):
     def named():
-        if sys.argv[1] == "named": ctypes.CDLL(None).prctl(15, name.encode())
+        ctypes.CDLL(None).prctl(15, name.encode() if sys.argv[1] == "named" else usual)
         while True: work()
     threading.Thread(target=named, daemon=True).start()
 words, stored = queue.SimpleQueue(), set()

@@ -217,7 +217,8 @@ def test_a_server_that_does_not_start_after_its_own_replacement_makes_no_progres
 @pytest.mark.parametrize("kind, status", [("kill", 3), ("truncate", 0)])
 def test_a_server_that_waits_for_two_that_cannot_start_is_not_blamed(kind, status, folder):
     script = f"""
-    [ -e log ] && {{ [ {{{{number}}}} = 0 ] && exec sleep 1000; cat log; echo FATAL; exit 1; }}
+    [ {kind} = truncate -a "$(cat log)" = intact -a {{{{number}}}} != 0 ] && {{ {IDLE}; }}
+    [ -e log ] && {{ [ {{{{number}}}} = 0 ] && exec sleep 1000; echo FATAL; exit 1; }}
     echo intact > log; sync; {IDLE}"""
     faults = [
         f'at = "1s", kind = "{one}", node = "store-{n}"'
