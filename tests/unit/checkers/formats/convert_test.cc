@@ -1,4 +1,4 @@
-// Tests the verdicts on hand-written history files in other tools' formats.
+// Tests the verdicts on small history files in other tools' formats.
 #include <fstream>
 #include <sstream>
 
@@ -62,8 +62,7 @@ std::string error_of(std::string_view text, Model model) {
 
 }  // namespace
 
-TEST_CASE(
-    "checking: a hand-written Jepsen register history is invalid, and its stale read is reported") {
+TEST_CASE("checking: a Jepsen register history is invalid, and its stale read is reported") {
   const std::string text = file("jepsen-register.edn");
   CHECK(detect_format(text) == Format::edn);
   CHECK(guess_workload(Format::edn, text, true).workload ==
@@ -80,7 +79,7 @@ TEST_CASE(
             .source == 3);
 }
 
-TEST_CASE("checking: Porcupine's operations written by hand are valid") {
+TEST_CASE("checking: Porcupine's operations are valid") {
   const std::string text = file("porcupine-kv.jsonl");
   CHECK(detect_format(text) == Format::porcupine);
   CHECK(guess_workload(Format::porcupine, text, true).workload ==
@@ -91,7 +90,7 @@ TEST_CASE("checking: Porcupine's operations written by hand are valid") {
 }
 
 TEST_CASE(
-    "checking: Porcupine's kv text written by hand is invalid: two gets disagree on the order of "
+    "checking: Porcupine's kv text is invalid: two gets disagree on the order of "
     "appends") {
   const std::string text = file("porcupine-kv.txt");
   CHECK(detect_format(text) == Format::edn);
