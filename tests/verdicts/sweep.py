@@ -13,6 +13,7 @@ import json
 import os
 import pathlib
 import random
+import re
 import shlex
 import shutil
 import subprocess
@@ -31,6 +32,7 @@ TABLE = tomllib.loads((HERE.parents[1] / "harness/scenario/allowed_findings.toml
 LIMITS = "timeout", "3000", "prlimit", "--cpu=300"
 # The shares of the combinations with a size, and of those in which it is at its limit.
 WITH_SIZE, AT_LIMIT = 1 / 4, 1 / 25
+CLIENT_TABLES = "producer", "consumer", "admin", "group", "pipeline", "share_group"
 
 
 @dataclass(frozen=True)
@@ -43,6 +45,24 @@ class Run:
         options = [word for setting in self.settings for word in ("--set", setting)]
         return [program, "run", os.path.relpath(self.file), "--seed", str(self.seed), *options]
 
+    def faults_of_brokers(self):
+        """Returns the faults of the file and of the settings whose target is no client."""
+        scenario = tomllib.loads(self.file.read_text())
+        faults = scenario.get("fault", [])
+        for setting in self.settings:
+            if not (match := re.fullmatch(r"fault(?:\[(\d+)\](?:\.(.+?))?)?=(.*)", setting)):
+                continue
+            index, key, text = match.groups()
+            value = tomllib.loads(f"value = {text}")["value"]
+            if index is None:
+                faults = value
+            elif key is None:
+                faults[int(index)] = value
+            else:
+                faults[int(index)][key] = value
+        clients = {client["name"] for table in CLIENT_TABLES for client in scenario.get(table, [])}
+        return [it for it in faults if re.sub(r"-\d+$", "", it.get("node", "")) not in clients]
+
 
 def is_listed(setting, values):
     return any(f".{setting}".endswith(f".{value}") for value in values)
@@ -53,8 +73,29 @@ def applies(row, settings):
     return all(any(is_listed(setting, values) for setting in settings) for values in lists)
 
 
-def allows(row, finding):
-    return finding["anomaly"] in row["findings"] and row.get("text", "") in finding["text"]
+def may_set_clock_back(fault):
+    """`by` is a time or a range. Without it the seed chooses the direction."""
+    by = fault.get("by")
+    return by is None or (by if isinstance(by, str) else by[0]).startswith("-")
+
+
+def has_cause(row, run, injected):
+    """`injected` counts the faults of the run by their kind."""
+    return "after" not in row or any(
+        fault["kind"] in row["after"]
+        and injected.get(fault["kind"], 0) > 0
+        and (not row.get("sets_clock_back") or may_set_clock_back(fault))
+        for fault in run.faults_of_brokers()
+    )
+
+
+def allows(row, finding, run, injected):
+    return (
+        finding["anomaly"] in row["findings"]
+        and row.get("text", "") in finding["text"]
+        and applies(row, run.settings)
+        and has_cause(row, run, injected)
+    )
 
 
 @dataclass(frozen=True)
@@ -99,9 +140,9 @@ def class_of(run, status, output):
     if "crash" in seed:
         return "WRONG", f"crash: {seed['crash']}"
 
-    rows = [row for row in TABLE["allowed"] if applies(row, run.settings)]
     for finding in seed["findings"]:
-        if finding["anomaly"] != "vacuous" and not any(allows(row, finding) for row in rows):
+        is_allowed = any(allows(row, finding, run, seed["ordered"]) for row in TABLE["allowed"])
+        if finding["anomaly"] != "vacuous" and not is_allowed:
             return "WRONG", f"{finding['anomaly']}: {finding['text']}"
     if seed["verdict"] == "tested nothing":
         return "tested nothing", ""
