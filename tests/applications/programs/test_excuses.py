@@ -260,6 +260,27 @@ def test_each_error_field_of_a_read_has_its_own_rules(key, at, code, variant):
     assert not variant or json.dumps(f"fatal-error/{variant}") in result.stdout
 
 
+# The code of the first partition of a Produce response is at byte 22.
+@pytest.mark.parametrize("limited", ["nothing", "this", "the others"])
+@pytest.mark.parametrize(
+    "code, name", [(10, "MESSAGE_TOO_LARGE"), (18, "RECORD_LIST_TOO_LARGE"), (87, "INVALID_RECORD")]
+)
+def test_only_its_own_limit_excuses_a_refused_record_of_a_transaction(code, name, limited):
+    keys = {10: "max.message.bytes", 18: "segment.bytes", 87: "max.decompressed.message.bytes"}
+    own = keys.pop(code)
+    stated = {"nothing": [], "this": [own], "the others": keys.values()}[limited]
+    limits = ", ".join(f'"{key}" = 2000000' for key in stated)
+    clients = brokers.CLIENTS.replace('"100ms"', '"100ms", transactional = true')
+    clients = clients.replace('"orders"', f'"orders", config = {{ {limits} }}')
+    scenario = brokers.saved(clients + behind_proxy(0, code, at=22))
+    (seed,) = brokers.run(VALID if limited == "this" else LIVENESS, scenario, "--json").json[
+        "seeds"
+    ]
+    assert seed[f"unacknowledged_{name}"] > 0
+    variants = [finding["variant"] for finding in seed["findings"]]
+    assert variants == ([] if limited == "this" else [f"fatal-error/Produce/{name}"])
+
+
 def test_the_errors_of_the_final_reader_are_checked_too():
     scenario = brokers.saved(brokers.CLIENTS + behind_proxy(23, 29, at=22))
     result = brokers.run(LIVENESS, scenario, "--json")

@@ -163,5 +163,34 @@ TEST_CASE("expiries: retention may delete exactly the records that are old, or c
   CHECK(excused < seeds * 9 / 10);
 }
 
+TEST_CASE("expiries: only compaction with old timestamps exempts a log from its retention") {
+  const bool is_compacted = GENERATE(false, true);
+  const bool has_old_stamp = GENERATE(false, true);
+  const bool keeps_timestamps = GENERATE(false, true);
+  CAPTURE(is_compacted, has_old_stamp, keeps_timestamps);
+
+  // In the simulator a monitor checks the retention of a compacted topic of our own broker.
+  std::vector<std::string> settings{"like='kafka-4'", "cluster.program.command=['broker']",
+                                    "cluster.program.ready.port=9092"};
+  if (is_compacted) settings.emplace_back("topic[0].config.cleanup.policy='compact,delete'");
+  if (!keeps_timestamps)
+    settings.emplace_back("topic[0].config.message.timestamp.type='LogAppendTime'");
+  ExpiringRun run(settings);
+  RunState& state = run.bare.state;
+  REQUIRE_FALSE(state.sees_inside);
+  state.wall_at_zero = WallTime{};
+  run.world.run_for(20s);
+  state.note_timestamp(1, "t", WallTime{} + (has_old_stamp ? 5s : 20s));
+  state.deleted_below[{"t", 0}] = 3;
+
+  checkers::LogPromises promises;
+  promise_retention(state, promises);
+  const bool is_exempt = is_compacted && has_old_stamp && keeps_timestamps;
+  REQUIRE(promises.retention.size() == 1);
+  CHECK(promises.retention.front().deleted_below == (is_exempt ? 3 : 0));
+  CHECK(promises.retention.front().retention.has_value() == !is_exempt);
+  CHECK(state.run.result.exemptions.size() == (is_exempt ? 1 : 0));
+}
+
 }  // namespace
 }  // namespace faultline::harness
