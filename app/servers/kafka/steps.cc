@@ -6,6 +6,7 @@
 #include "app/servers/kafka/exchanges.h"
 #include "app/servers/kafka/library_errors.h"
 #include "app/trace/trace_view.h"
+#include "harness/systems/kafka/error_table.h"
 
 namespace faultline::harness {
 namespace {
@@ -18,15 +19,16 @@ using Action = Step::Action;
 // Each search for a record's input scans the whole input.
 constexpr std::size_t records_examined_max = 1000;
 
-/// Returns whether the error is fatal for a client. A retry or a rebalance resolves the other
-/// errors.
-bool ends_client(ErrorCode code) {
-  using enum ErrorCode;
-  const auto ending = {fenced_instance_id,          producer_fenced,
-                       invalid_producer_epoch,      invalid_txn_state,
-                       invalid_producer_id_mapping, topic_authorization_failed,
-                       group_authorization_failed,  transactional_id_authorization_failed};
-  return std::ranges::count(ending, code) > 0;
+/// Returns whether the error of the request is fatal for a client. A producer without transactions
+/// loses only the refused batch.
+bool ends_client(const Exchange& exchange) {
+  if (exchange.error == ErrorCode::none) return false;
+  return std::ranges::any_of(error_rules(), [&](const ErrorRule& rule) {
+    return rule.api == exchange.api && rule.code == exchange.error &&
+           rule.reaction == ClientReaction::ends &&
+           (exchange.traits.is_transactional ||
+            !std::ranges::contains(rule.causes, ErrorCause::no_transaction));
+  });
 }
 
 /// Returns false if the program sends records, but each only after it has committed its input.
@@ -367,8 +369,7 @@ void WireLog::add_stall_steps(const AppTrace& trace, Time since, Steps& steps) c
     if (fatal != nullptr && one.start == fatal->start && one.api == fatal->api &&
         one.sent >= fatal->responded.value_or(no_deadline))
       fatal = nullptr;
-    if (ends_client(one.error) &&
-        trace.starts[one.start].ended.value_or(trace.ended) >= trace.ended)
+    if (ends_client(one) && trace.starts[one.start].ended.value_or(trace.ended) >= trace.ended)
       fatal = &one;
     if (one.sent <= since) continue;
 

@@ -230,4 +230,27 @@ TEST_CASE("cause groups: each mistake has one group, and the largest comes first
   CHECK(text == "4 reset, 3 early, 1 unknown, 1 repeated, ");
 }
 
+TEST_CASE("cause: an error explains a stall only if it ends the client after that request") {
+  using enum protocol::ErrorCode;
+  const auto is_fatal = [](ApiKey api, protocol::ErrorCode code, bool is_transactional = false) {
+    const AppTrace trace = trace_with(program_with(), {});
+    WireLog wire(trace.identity);
+    Exchange& exchange = wire.exchanges.emplace_back(Exchange{.api = api, .responded = Time{}});
+    exchange.error = code;
+    exchange.traits.is_transactional = is_transactional;
+    Steps steps;
+    wire.add_stall_steps(trace, Time{}, steps);
+    return std::ranges::contains(steps, Step::Action::refused, &Step::action);
+  };
+
+  CHECK(is_fatal(ApiKey::heartbeat, fenced_instance_id));
+  CHECK_FALSE(is_fatal(ApiKey::txn_offset_commit, fenced_instance_id));
+  CHECK(is_fatal(ApiKey::end_txn, invalid_producer_epoch));
+  CHECK_FALSE(is_fatal(ApiKey::produce, invalid_producer_epoch, true));
+  CHECK(is_fatal(ApiKey::sync_group, coordinator_load_in_progress));
+  CHECK_FALSE(is_fatal(ApiKey::join_group, coordinator_load_in_progress));
+  CHECK(is_fatal(ApiKey::produce, message_too_large, true));
+  CHECK_FALSE(is_fatal(ApiKey::produce, message_too_large));
+}
+
 }  // namespace faultline::harness
