@@ -170,27 +170,11 @@ reports::Part part_of_history(const Job& job) {
   using reports::Part;
   const FileReport& report = job.report;
   const std::string name = job.task.name();
-  std::string found = outcome_text(report.outcome, report.impact);
-  if (!report.failures.empty()) found += fmt::format(": {}", fmt::join(report.failures, ", "));
-  if (!report.reason.empty()) found += ": " + report.reason;
+  if (!job.expected || report.outcome == Outcome::crashed) return part_of_report(name, report);
 
-  if (report.outcome == Outcome::crashed)
-    return Part::not_passed(name, reports::Outcome::error, found);
-  if (job.expected) {
-    const std::string problem = mismatch(*job.expected, report);
-    if (!problem.empty()) return Part::not_passed(name, reports::Outcome::failed, problem);
-    return Part::done(name, 1 + job.expected->anomalies.size());
-  }
-  if (report.outcome == Outcome::bad_input)
-    return Part::not_passed(name, reports::Outcome::bad_input, found);
-  if (report.outcome == Outcome::invalid)
-    return Part::not_passed(name, reports::Outcome::failed, found);
-  if (report.outcome == Outcome::unknown)
-    return Part::not_passed(name, reports::Outcome::no_verdict, found);
-
-  Part valid = Part::done(name, report.successes);
-  if (report.impact.any()) valid.reason = found;
-  return valid;
+  const std::string problem = mismatch(*job.expected, report);
+  if (!problem.empty()) return Part::not_passed(name, reports::Outcome::failed, problem);
+  return Part::done(name, 1 + job.expected->anomalies.size());
 }
 
 std::string history_counts_text(const std::vector<Job>& jobs) {

@@ -8,6 +8,7 @@
 #include "harness/campaign/output_files.h"
 #include "reports/html/group_timeline.h"
 #include "reports/html/report.h"
+#include "reports/html/summary_outcome.h"
 
 namespace faultline::cli {
 namespace {
@@ -166,17 +167,14 @@ Result<> write_check_html(const FileTask& task, const CheckOutcome& check_outcom
   diagram.plots_waits = diagram.cycle.empty() && diagram.group.name.empty();
 
   reports::Summary summary{.name = task.name(),
-                           .verdict = std::string(to_string(outcome_of(check_outcome))),
-                           .headline = "The history meets every guarantee that was checked",
                            .details = check_outcome.details,
                            .findings = findings_json_text(check_outcome),
                            .settings = {check_outcome.checker},
                            .command = task.command,
                            .covered = reports::facts_of(check_rows(check_outcome))};
-  if (!check_outcome.unmet.empty())
-    summary.headline = "Not enough was tested: " + check_outcome.unmet.front();
-  if (verdict.outcome == checkers::Verdict::Outcome::unknown)
-    summary.headline = "There is no verdict: " + verdict.reason;
+  const FileReport report = report_of(task.name(), check_outcome, 0);
+  const reports::Part part = part_of_report(task.name(), report);
+  set_outcome(summary, part.outcome(), to_string(report.outcome), part.reason);
   if (broken)
     set_finding(summary, finding, check_outcome.history ? &*check_outcome.history : nullptr);
   if (broken) set_count(summary, verdict.counts);

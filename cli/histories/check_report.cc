@@ -234,6 +234,24 @@ FileReport report_of(const std::string& path, const CheckOutcome& check_outcome,
   return report;
 }
 
+reports::Part part_of_report(const std::string& name, const FileReport& report) {
+  using reports::Part;
+  std::string found = outcome_text(report.outcome, report.impact);
+  if (!report.failures.empty()) found += fmt::format(": {}", fmt::join(report.failures, ", "));
+  if (!report.reason.empty()) found += ": " + report.reason;
+
+  switch (report.outcome) {
+    case Outcome::crashed: return Part::not_passed(name, reports::Outcome::error, found);
+    case Outcome::bad_input: return Part::not_passed(name, reports::Outcome::bad_input, found);
+    case Outcome::invalid: return Part::not_passed(name, reports::Outcome::failed, found);
+    case Outcome::unknown: return Part::not_passed(name, reports::Outcome::no_verdict, found);
+    case Outcome::valid: break;
+  }
+  Part valid = Part::done(name, report.successes);
+  if (report.impact.any()) valid.reason = found;
+  return valid;
+}
+
 FileReport bad_input(const std::string& path, const std::string& problem) {
   return unchecked_file(path, Outcome::bad_input, problem, problem);
 }

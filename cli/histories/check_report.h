@@ -10,6 +10,7 @@
 #include "checkers/messaging/check.h"
 #include "checkers/verdict.h"
 #include "cli/histories/check_file.h"
+#include "reports/conclusion.h"
 #include "reports/row.h"
 
 namespace faultline::cli {
@@ -50,6 +51,9 @@ std::string findings_json_text(const CheckOutcome& check_outcome);
 
 /// Builds the report for the file `path`. `seconds` is the duration of the check.
 FileReport report_of(const std::string& path, const CheckOutcome& check_outcome, double seconds);
+
+/// Returns the result of a history for which no manifest states one. Its page shows this too.
+reports::Part part_of_report(const std::string& name, const FileReport& report);
 
 /// Returns the report of a file that could not be checked at all.
 FileReport bad_input(const std::string& path, const std::string& problem);

@@ -16,6 +16,7 @@
 #include "harness/systems/kafka/verify/outages.h"
 #include "reports/finding.h"
 #include "reports/html/report.h"
+#include "reports/html/summary_outcome.h"
 #include "reports/service_json.h"
 #include "reports/statistics.h"
 #include "reports/text.h"
@@ -441,14 +442,14 @@ class DrillChecker {
     reports::Summary summary{
         .name = fmt::format("{} at {}", counted(drill_.brokers, "broker"),
                             to_string(plan_.cluster.bootstrap.front())),
-        .verdict = std::string(to_string(outcome_of(outcome_))),
-        .headline = headline(),
         .details = outcome_.details,
         .findings = findings_json_text(outcome_),
         .command = masked(options_.command),
         .service = reports::facts_of(experience_rows()),
         .covered = reports::facts_of(reports::vacuity_rows(verdict.vacuity, verdict.impact))};
-    summary.headline.replace(0, 1, in_capitals(summary.headline.substr(0, 1)));
+    const reports::Part result = part(headline());
+    set_outcome(summary, result.outcome(), to_string(outcome_of(outcome_)),
+                result.reason.empty() ? headline() : result.reason);
 
     for (const Rows& rows : {setup_rows(), failure_rows()}) {
       for (const reports::Row& row : rows) summary.settings.push_back(row.label + ": " + row.text);

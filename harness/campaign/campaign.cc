@@ -7,6 +7,7 @@
 #include <set>
 
 #include "checkers/headline.h"
+#include "harness/campaign/run_outcome.h"
 #include "harness/campaign/tested_rows.h"
 #include "harness/faults/words.h"
 #include "harness/scenario/sampling.h"
@@ -103,15 +104,9 @@ std::optional<reports::Outcome> Campaign::failure_of(const SeedReport& report) c
   if (!report.crash.empty()) return reports::Outcome::error;
   if (!report.divergence.empty()) return reports::Outcome::not_deterministic;
   if (as_expected(report)) return std::nullopt;
-  switch (report.outcome) {
-    case SeedReport::Outcome::safety: return reports::Outcome::failed;
-    case SeedReport::Outcome::liveness: return reports::Outcome::liveness_violated;
-    case SeedReport::Outcome::vacuous: return reports::Outcome::tested_nothing;
-    case SeedReport::Outcome::unknown: return reports::Outcome::no_verdict;
-    case SeedReport::Outcome::valid:  // A valid run has no failure to count.
-    case SeedReport::Outcome::internal: break;
-  }
-  return reports::Outcome::error;
+  // A valid run has no failure to count.
+  if (report.outcome == SeedReport::Outcome::valid) return reports::Outcome::error;
+  return reported_outcome(report.outcome);
 }
 
 std::uint64_t Campaign::found() const {

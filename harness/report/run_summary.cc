@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "harness/campaign/campaign.h"
 #include "harness/campaign/inherited_variables.h"
+#include "harness/campaign/run_outcome.h"
 #include "harness/campaign/seed_report.h"
 #include "harness/campaign/tested_rows.h"
 #include "harness/run/run.h"
@@ -13,6 +15,7 @@
 #include "harness/scenario/scenario_file.h"
 #include "harness/why/explainer.h"
 #include "reports/finding.h"
+#include "reports/html/summary_outcome.h"
 #include "reports/json_text.h"
 #include "reports/statistics.h"
 #include "reports/text.h"
@@ -61,6 +64,14 @@ reports::Summary summary_of_setup(const Failure& failure, harness::Scenario samp
   return summary;
 }
 
+// Returns what `run` concludes from this seed alone, if the scenario expects no finding.
+reports::Conclusion conclusion_of_seed(Scenario scenario, const RunResult& result) {
+  scenario.expect = {};
+  Campaign campaign(scenario);
+  campaign.add(report_of(result));
+  return campaign.conclusion("", [](std::uint64_t) { return std::string(); });
+}
+
 reports::Facts covered_by(const harness::RunResult& result) {
   reports::Facts rows = reports::facts_of(tested_rows({{result.seed, report_of(result)}}));
   for (const reports::Row& row : result.sampled.system->reporting().conditions(result.sampled))
@@ -104,18 +115,20 @@ reports::Summary summary_of(const Failure& failure, const harness::RunResult& re
                                          finding.failure ? finding.anomaly : "", result.counts);
   reports::Summary summary = summary_of_setup(failure, result.sampled, expect);
 
-  summary.verdict = outcome_word(result.verdict(), result.counts);
-  summary.headline = summary.is_real ? "Every guarantee that was checked held in this run"
-                                     : "Every guarantee held in this run";
-  if (const Exemption* why = result.unchecked_clients())
-    summary.headline = "The clients were not checked: " + why->reason;
+  const Exemption* unchecked = result.unchecked_clients();
+  set_outcome(summary, reported_outcome(result.verdict()),
+              outcome_word(result.verdict(), result.counts),
+              unchecked != nullptr ? "the clients were not checked: " + unchecked->reason : "");
   if (failure.rule == harness::failure::not_deterministic) {
-    summary.verdict = "not deterministic";
+    set_outcome(summary, reports::Outcome::not_deterministic, "", "two runs of this seed differ");
     summary.anomaly = failure.rule;
-    summary.headline = "Two runs of this seed differ";
   } else if (!finding.anomaly.empty()) {
     set_finding(summary, finding, result.log_history());
     set_count(summary, result.counts);
+  } else if (result.verdict() == RunResult::Outcome::valid) {
+    // A run without a finding has not passed unless it has done what its scenario states.
+    const reports::Conclusion concluded = conclusion_of_seed(failure.scenario, result);
+    set_outcome(summary, concluded.verdict(), summary.verdict, concluded.reason());
   }
   if (!finding.failure) summary.promise = summary.source = "";
 
@@ -136,9 +149,8 @@ reports::Summary summary_of_crash(const Failure& failure, const std::string& how
                                   const std::string& words) {
   reports::Summary summary =
       summary_of_setup(failure, harness::sample(failure.scenario, failure.seed).scenario, {});
-  summary.verdict = "crashed";
+  set_outcome(summary, reports::Outcome::error, "crashed", "the process of the run was " + how);
   summary.anomaly = harness::failure::crash;
-  summary.headline = "The process of the run was " + how;
   summary.sentence = words.substr(0, words.find('\n'));
   summary.details = "its process was " + how + ", and said:\n" + words;
   return summary;

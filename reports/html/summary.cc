@@ -9,6 +9,7 @@
 
 #include "checkers/headline.h"
 #include "reports/finding.h"
+#include "reports/html/summary_outcome.h"
 
 namespace faultline::reports {
 
@@ -16,19 +17,28 @@ Outcome outcome_of_verdict(std::string_view verdict) {
   static constexpr auto known = std::to_array<std::pair<std::string_view, Outcome>>({
       {"valid", Outcome::passed},
       {"valid, with loss", Outcome::passed},
-      {"tested nothing", Outcome::tested_nothing},
-      {"no verdict", Outcome::no_verdict},
       {"unknown", Outcome::no_verdict},
-      {"liveness violated", Outcome::liveness_violated},
       {"bound exceeded", Outcome::liveness_violated},
-      {"not deterministic", Outcome::not_deterministic},
       {"crashed", Outcome::error},
       {"internal error", Outcome::error},
   });
   for (const auto& [word, outcome] : known) {
     if (word == verdict) return outcome;
   }
+  for (std::uint8_t i = 0; i <= std::to_underlying(Outcome::passed); ++i) {
+    if (words_of(Outcome{i}) == verdict) return Outcome{i};
+  }
   return Outcome::failed;
+}
+
+void set_outcome(Summary& summary, Outcome outcome, std::string_view word,
+                 std::string_view reason) {
+  summary.verdict = outcome_of_verdict(word) == outcome ? word : words_of(outcome);
+  summary.headline = reason;
+  if (reason.empty())
+    summary.headline =
+        outcome == Outcome::passed ? "every guarantee that was checked held" : summary.verdict;
+  summary.headline.front() = static_cast<char>(std::toupper(summary.headline.front()));
 }
 
 void set_finding(Summary& summary, const checkers::Finding& finding,
