@@ -1,4 +1,4 @@
-"""The headline, the JSON, the JUnit file and the exit status of a command say the same.
+"""The headline, the JSON, the JUnit file, the page and the exit status of a command say the same.
 
 Each command with a verdict has a table of cases in agreement/. A new command fails a test here
 until it has one, or is listed as having no verdict."""
@@ -92,7 +92,17 @@ def test_each_command_with_a_verdict_has_a_table():
     }
     assert {re.sub("[ -]", "_", command) for command in deciding} == set(CASES)
     for table in CASES.values():
-        assert {"passed", "failed"} <= {case.outcome for case in table.values()}
+        assert {"passed", "failed", "bad-input"} <= {case.outcome for case in table.values()}
+
+
+def test_each_kind_of_outcome_has_a_case():
+    cases = [case for table in CASES.values() for case in table.values() if not case.nightly]
+    assert {case.outcome for case in cases} == set(OUTCOMES)
+    # These two are about an input or an output, and not about what a page shows.
+    assert {case.outcome for case in cases if case.has_page} == set(OUTCOMES) - {
+        "bad-input",
+        "error",
+    }
 
 
 def is_ready_for_signal(process, case, folder):
@@ -156,17 +166,43 @@ def without_numbers(text):
     return re.sub(r"(\d+(\.\d+)?)|(?<=seed)s|(?<=run)s|, so far valid", "", text)
 
 
-@pytest.mark.parametrize(
-    "case",
-    [
+def check_page(folder, outcome):
+    # `run` writes no page if it has found nothing. `report` writes one for any run.
+    if not any(folder.rglob("report.html")):
+        faultline("report", "s.toml", "--out=made/report.html", cwd=folder)
+    (page,) = folder.rglob("report.html")
+    tone, verdict = re.search(r'<b class="verdict (\w+)">(.*?)</b>', page.read_text()).groups()
+    assert (tone == "good") == (outcome == "passed")
+    words = OUTCOMES[outcome][2].replace(":", "").split("|")
+    assert verdict in words or (verdict, outcome) == ("invalid", "failed")
+    faultline("report", page, "--format=junit", "--out", folder / "page.xml")
+    check_junit(folder / "page.xml", outcome)
+
+
+def cases_that(are_refused):
+    return [
         parameter(f"{command}: {name}", case)
         for command, table in CASES.items()
         for name, case in table.items()
-    ],
-)
+        if case.is_refused == are_refused
+    ]
+
+
+@pytest.mark.parametrize("case", cases_that(are_refused=True))
+def test_a_refused_input_has_a_message_and_no_result(case, request, tmp_path):
+    for name, options in ("json", ["--json", "--junit=j.xml"]), ("text", []):
+        status, out, err = end_of(case, request, tmp_path / name, *options)
+        assert (status, out) == (OUTCOMES[case.outcome][0], ""), err
+        assert re.search(case.headline, err), err
+    junit = tmp_path / "json/j.xml"
+    assert not junit.exists() or junit.read_text() == ""
+
+
+@pytest.mark.parametrize("case", cases_that(are_refused=False))
 def test_all_outputs_agree(case, request, tmp_path):
     expected = OUTCOMES[case.outcome][0]
-    status, out, err = end_of(case, request, tmp_path / "json", "--json", "--junit=j.xml")
+    page = ["--out=page"] if case.has_page else []
+    status, out, err = end_of(case, request, tmp_path / "json", "--json", "--junit=j.xml", *page)
     assert status == expected, out + err
     conclusion = conclusion_in(out)
     assert (conclusion["outcome"], conclusion["exit_code"]) == (case.outcome, expected)
@@ -174,6 +210,8 @@ def test_all_outputs_agree(case, request, tmp_path):
     check_junit(tmp_path / "json/j.xml", case.outcome)
     check_headline(conclusion["headline"], case.outcome)
     assert re.match(case.headline, conclusion["headline"]), conclusion
+    if case.has_page:
+        check_page(tmp_path / "json", case.outcome)
 
     status, out, err = end_of(case, request, tmp_path / "text")
     assert status == expected, out + err

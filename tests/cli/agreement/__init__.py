@@ -21,6 +21,11 @@ class Case:
     # The command prints a line for each part as it ends, so the headline is not its first line.
     streams: bool = False
     nightly: bool = False
+    # The command refuses its input before any work. It has no result, and `headline` is searched
+    # for on stderr.
+    is_refused: bool = False
+    # The case has one report.html, which must show the same outcome.
+    has_page: bool = False
 
 
 def with_files(words, **files):
@@ -34,3 +39,7 @@ def with_files(words, **files):
         return words.split()
 
     return arguments
+
+
+def refused(words, message, **files):
+    return Case("bad-input", with_files(words, **files), message, is_refused=True)

@@ -1,6 +1,6 @@
 """The ways in which `assess` ends."""
 
-from cli.agreement import Case, with_files
+from cli.agreement import Case, refused, with_files
 from cli.agreement.clusters import refusing
 
 
@@ -25,4 +25,5 @@ CASES = {
     ),
     "no broker": Case("no-verdict", refusing("assess")),
     "interrupted": Case("interrupted", with_files("assess --jobs=1 --seeds=20")),
+    "a bad input": refused("assess --faults=absent", "unknown fault 'absent'"),
 }

@@ -26,17 +26,19 @@ def never_written(_request, folder):
 
 
 CASES = {
-    "valid": case("passed", VALID, headline=".*: valid$"),
+    "valid": case("passed", VALID, headline=".*: valid$", has_page=True),
     "as the manifest says": case(
         "passed", "manifest.json", files={"manifest.json": MANIFEST % VALID}, streams=True
     ),
-    "invalid": case("failed", INVALID, headline=".*: invalid$"),
-    "too little was tested": case("failed", VALID, "--require=acknowledged=9"),
+    "invalid": case("failed", INVALID, headline=".*: invalid$", has_page=True),
+    "too little was tested": case("failed", VALID, "--require=acknowledged=9", has_page=True),
     "one of two": case("failed", VALID, INVALID, headline="2 histories: 1 valid", streams=True),
     "against the manifest": case(
         "failed", "manifest.json", files={"manifest.json": MANIFEST % INVALID}, streams=True
     ),
-    "nothing was read": case("no-verdict", "h", files={"h": ONLY_A_WRITE}, headline="h: unknown"),
+    "nothing was read": case(
+        "no-verdict", "h", files={"h": ONLY_A_WRITE}, headline="h: unknown", has_page=True
+    ),
     "an empty file": case("bad-input", "h", files={"h": ""}, headline="h: the file is empty"),
     "an unreadable file beside an invalid one": case("bad-input", INVALID, "absent", streams=True),
     "an unwritten picture": case("error", INVALID, "--dot=/dev/full", headline="error: --dot"),

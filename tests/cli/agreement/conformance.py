@@ -2,7 +2,7 @@
 
 import json
 
-from cli.agreement import Case, with_files
+from cli.agreement import Case, refused, with_files
 from support.program import FAULTLINE
 
 BROKER = [str(FAULTLINE), "broker", "--io=epoll", "--data={{data}}", "--listen={{name}}:9092"]
@@ -25,4 +25,5 @@ CASES = {
     "all tests are skipped": case("no-verdict", "--only=acls", "no verdict: no test has run"),
     "no start": case("no-verdict", "--only=topics", "no verdict: ", ["/bin/false"]),
     "interrupted": case("interrupted", "", interrupt_when="passed"),
+    "a bad input": refused("conformance absent.toml", "absent.toml: "),
 }

@@ -2,7 +2,7 @@
 
 import select
 
-from cli.agreement import Case
+from cli.agreement import Case, refused
 from cli.agreement.clusters import one_broker, own_port, refusing
 from support.program import faultline
 
@@ -35,4 +35,5 @@ CASES = {
     ),
     "no broker": Case("no-verdict", refusing("health"), "unknown: "),
     "interrupted": Case("interrupted", of_silent_port, interrupt_when=has_connected),
+    "a bad input": refused("health --timeout=soon", "--timeout: 'soon'"),
 }

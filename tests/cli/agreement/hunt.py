@@ -1,6 +1,6 @@
 """The ways in which `hunt` ends."""
 
-from cli.agreement import Case, with_files
+from cli.agreement import Case, refused, with_files
 from cli.agreement import scenarios as s
 
 HUNT = "hunt --jobs=1 --no-reports --focus=s.toml"
@@ -31,4 +31,5 @@ CASES = {
     "beyond the fault model": hunt("no-verdict", s.RESTORED),
     "a broken property": hunt("no-verdict", s.UNCHECKED_PROPERTY),
     "interrupted": hunt("interrupted", s.KILLED, ""),
+    "a bad input": refused("hunt --focus=absent.toml", "--focus absent.toml: "),
 }

@@ -2,7 +2,7 @@
 
 import json
 
-from cli.agreement import Case
+from cli.agreement import Case, refused
 from cli.agreement import scenarios as s
 from support.program import ANY_STATUS, faultline
 
@@ -32,4 +32,5 @@ CASES = {
     "a shard without a fault": merge("tested-nothing", s.KILLED, s.MISSED),
     "a missing shard": merge("no-verdict", s.KILLED, headline=".*lacks 1 shard"),
     "an unfinished shard": merge("no-verdict", s.KILLED, s.KILLED, changes={"finished": False}),
+    "a bad input": refused("hunt merge absent", "absent/hunt.json: "),
 }

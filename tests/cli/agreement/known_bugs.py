@@ -1,6 +1,6 @@
 """The ways in which `known-bugs` ends."""
 
-from cli.agreement import Case, with_files
+from cli.agreement import Case, refused, with_files
 from cli.agreement import scenarios as s
 
 
@@ -17,4 +17,5 @@ CASES = {
     "not found in the last seed": bug("failed", s.VALID, f"--seed={2**64 - 1} --clean=0"),
     "found without the bug too": bug("failed", s.LOSING, "--clean=1"),
     "interrupted": bug("interrupted", s.VALID, "--seeds=1000000"),
+    "a bad input": refused("known-bugs --folder=absent", "--folder absent: "),
 }

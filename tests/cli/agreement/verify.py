@@ -2,7 +2,7 @@
 
 import shlex
 
-from cli.agreement import Case
+from cli.agreement import Case, refused
 from cli.agreement.clusters import one_broker, refusing
 from support.program import FAULTLINE
 
@@ -20,10 +20,14 @@ def fault(command, *options):
 
 
 CASES = {
-    "valid": Case("passed", drill("--duration=0s"), "valid: "),
+    "valid": Case("passed", drill("--duration=0s"), "valid: ", has_page=True),
     "a fault that was seen": Case("passed", fault(RESTART), "valid: ", nightly=True),
-    "an outage": Case("failed", fault(RESTART, "--guarantee=writes=1ms"), "invalid: write-stall"),
-    "a fault that did nothing": Case("no-verdict", fault("true"), "unknown: no client saw"),
+    "an outage": Case(
+        "failed", fault(RESTART, "--guarantee=writes=1ms"), "invalid: write-stall", has_page=True
+    ),
+    "a fault that did nothing": Case(
+        "no-verdict", fault("true"), "unknown: no client saw", has_page=True
+    ),
     "a command that fails": Case("no-verdict", fault("false"), "unknown: the fault", nightly=True),
     "no broker": Case("no-verdict", refusing("verify")),
     "an unwritten report": Case(
@@ -31,7 +35,11 @@ CASES = {
     ),
     "interrupted": Case("interrupted", fault("exec sleep 600"), interrupt_when="command starts"),
     "stopped before its duration": Case(
-        "interrupted", drill("--duration=10m"), "interrupted: .* --duration of 600.0 s", RUNNING
+        "interrupted",
+        drill("--duration=10m"),
+        "interrupted: .* --duration of 600.0 s",
+        RUNNING,
+        has_page=True,
     ),
     "stopped without a duration": Case("passed", drill(), "valid: ", RUNNING),
     "an open end": Case("passed", drill("--until-stopped"), "valid: ", RUNNING),
@@ -44,4 +52,5 @@ CASES = {
     "a failed command before the stop": Case(
         "no-verdict", fault("false", "--duration=10m"), "unknown: the fault", "ended with status"
     ),
+    "a bad input": refused("verify --duration=soon", "--duration: 'soon'"),
 }
