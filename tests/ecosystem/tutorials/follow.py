@@ -15,7 +15,7 @@ from ecosystem.fixture import expect
 from ecosystem.tutorials.steps import steps_of
 from ecosystem.tutorials.terminal import ROOT, Terminal
 
-SIMULATION = re.compile(r"(\./dev|faultline) (app|run) ")
+SIMULATION = re.compile(r"(\./dev|faultline) (app|run)\b")
 FAILING_VERDICT = re.compile(r" is broken: |^a check failed: |^safety violated: |: invalid$")
 BACKGROUND_SECONDS = 30
 
