@@ -86,7 +86,7 @@ void FailureWatch::take_mistake(LoggedMistake mistake, Sighted sighted) {
                  "exceptions in a server's log that followed a fault of its disk")) {
     return run_.excuse({.signature = program() + " " + sighted.mistake.signature(),
                         .finding = finding_of(sighted, also_with_sound_disks),
-                        .is_certain = names_met_error(met, failure.words)});
+                        .is_certain = names_met_error(met, sighted.mistake.text)});
   }
   const bool is_provoked = std::ranges::any_of(run_.provoked_mistakes, [&](const auto& span) {
     return span.low <= sighted.at && sighted.at <= span.high;
@@ -105,6 +105,9 @@ bool FailureWatch::excuses_exit(const sim::process::Exit& exit, const Moment& mo
   std::string signature = fmt::format(
       "{} {}: {}", program(), how_it_ended(exit),
       needs_last_line ? constant_words(words.substr(words.rfind('\n') + 1)) : finding.variant);
+
+  // An earlier line may be about an error that the process has handled.
+  const bool is_certain = !finding.variant.empty() && names_met_error(met_faults_(), words);
 
   // The process has never worked, or it has reacted to its last mistake.
   const bool is_of_mistake =
@@ -144,7 +147,7 @@ bool FailureWatch::excuses_exit(const sim::process::Exit& exit, const Moment& mo
        .finding = std::move(finding),
        .exemption = Exemption{"the exits of " + node_, "it has ended by itself, after " + cause,
                               Exemption::Kind::excused_exit},
-       .is_certain = names_met_error(met, words)});
+       .is_certain = is_certain});
   return true;
 }
 

@@ -91,6 +91,13 @@ def test_an_error_of_the_disk_excuses_no_exit_after_the_server_has_gone_on(pause
     run(status, server(f"{ONCE}{FILLS}; sleep {pause}; {FAILS}"), client(), faults=[FULL])
 
 
+@pytest.mark.parametrize("last_words", ["echo fatal: the licence has expired", ":"])
+def test_a_handled_error_of_the_disk_excuses_no_exit_that_would_come_anyway(last_words):
+    warns = "for i in $(seq 8); do head -c 9999 /dev/zero >> log; sleep 0.1; done"
+    script = f"{ONCE}echo ready; {warns}; {last_words}; {FAILS}"
+    assert "as with sound disks" in run(LIVENESS, server(script), client(), faults=[FULL])
+
+
 @pytest.mark.parametrize("then, status", [("shutting down", VALID), ("retrying", LIVENESS)])
 def test_an_error_of_the_disk_excuses_a_slow_exit_that_was_announced(then, status):
     slow = f"echo No space left on device, {then}; sleep 1; seq 5"
