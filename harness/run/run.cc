@@ -55,6 +55,28 @@ std::string target_of(const sim::World& world, const sim::FaultEvent& event) {
   return event.peer == sim::no_node ? node : node + " <> " + world.name_of(event.peer);
 }
 
+// The faults of [chaos] are left to chance. But a family that waits for a probe may never fire.
+std::vector<Omission> families_left_waiting(const SampledScenario& sampled,
+                                            const Nemesis& nemesis) {
+  if (has_episodes(sampled.scenario)) return {};
+  std::map<std::pair<FaultKind, std::string>, bool> has_begun;
+  for (const FaultSpec& fault : sampled.scenario.faults) {
+    const auto is_it = [&](const auto& stated) { return stated.first == fault.id; };
+    if (fault.when.empty() || std::ranges::any_of(sampled.stated_faults, is_it)) continue;
+    has_begun[{fault.kind, fault.when}] |= !nemesis.why_missed(fault.id);
+  }
+
+  std::vector<Omission> omissions;
+  for (const auto& [family, has_fired] : has_begun) {
+    if (has_fired) continue;
+    const auto& [kind, when] = family;
+    omissions.push_back({.what = "no " + std::string(info_of(kind).name) +
+                                 " of [chaos] was injected at '" + when + "'",
+                         .is_random = true});
+  }
+  return omissions;
+}
+
 }  // namespace
 
 RunResult run_scenario(const Scenario& scenario, std::uint64_t seed, const RunOptions& options) {
@@ -451,6 +473,8 @@ void Run::measure_faults() {
     else
       begun_faults_[id] = nemesis_->why_idle(id).value_or("it hit no request or record");
   }
+  std::ranges::move(families_left_waiting(sampled_, *nemesis_),
+                    std::back_inserter(result.omissions));
   result.effective_faults = nemesis_->effective_faults();
   result.has_chaos = sampled_.has_chaos;
   for (const auto& [kind, count] : nemesis_->begun())

@@ -319,3 +319,16 @@ def test_a_report_with_long_lists_and_texts_replays(run, tmp_path):
 )
 def test_a_key_cannot_nest_deeply_enough_to_overflow_the_stack(run, before):
     assert "at most 2048 dots" in run("1s", before + "b." * 100000 + "b = 1", status=2).stderr
+
+
+@pytest.mark.parametrize("probe, is_named", [("producer_ends", True), ("member_commits", False)])
+def test_a_family_of_chaos_that_never_fires_is_named(run, probe, is_named):
+    chaos = f"""group = [{{ name = "g" }}]
+        chaos.slow_disk.every = "300ms"
+        [chaos.pause]
+        for = "9ms"
+        every = "200ms"
+        node = "subject"
+        when = '{probe}'"""
+    line = run("2s", TOPIC + WRITER + chaos).stdout.split("\n")[0]
+    assert (f"no pause of [chaos] was injected at '{probe}'" in line) == is_named
