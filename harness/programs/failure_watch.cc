@@ -100,12 +100,8 @@ void FailureWatch::take_mistake(LoggedMistake mistake, Sighted sighted) {
 bool FailureWatch::excuses_exit(const sim::process::Exit& exit, const Moment& moment,
                                 std::string words, checkers::Finding finding) {
   end_report();
-  // The last line is about an exit, but not about a signal.
-  const bool needs_last_line = finding.variant.empty() && exit.signal == 0;
-  std::string signature = fmt::format(
-      "{} {}: {}", program(), how_it_ended(exit),
-      needs_last_line ? constant_words(words.substr(words.rfind('\n') + 1)) : finding.variant);
-
+  // Only a named cause tells exits apart, because a last line may be about something else.
+  std::string signature = fmt::format("{} {}: {}", program(), how_it_ended(exit), finding.variant);
   // An earlier line may be about an error that the process has handled.
   const bool is_certain = !finding.variant.empty() && names_met_error(met_faults_(), words);
 

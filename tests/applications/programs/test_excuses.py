@@ -77,8 +77,8 @@ def test_the_control_run_has_the_episodes_of_the_damage():
 
 
 def test_another_exit_in_the_control_run_leaves_the_excuse():
-    checks = f'[ "$(cat log)" = intact ] || {{ echo bad checksum; {FAILS}; }}'
-    script = f"{ONCE}echo intact > log; sync; echo ready; sleep 1; {checks}; echo bored; {FAILS}"
+    checks = f'[ "$(cat log)" = intact ] || {{ echo FATAL bad checksum; {FAILS}; }}'
+    script = f"{ONCE}echo intact > log; sync; echo ready; sleep 1; {checks}; echo FATAL; {FAILS}"
     run(VALID, server(script), client(), faults=[ROT])
 
 
