@@ -18,7 +18,8 @@ bool names_errno(std::string_view words, int error) {
   static const RE2 full(R"((?i)no space|disk (is )?full|\benospc\b)", RE2::Latin1);
   static const RE2 read_only(R"((?i)read-only file|\berofs\b)", RE2::Latin1);
   static const RE2 failed(R"((?i)input/output|\beio\b)", RE2::Latin1);
-  return has_match(words, error == ENOSPC ? full : error == EROFS ? read_only : failed);
+  if (error == ENOSPC) return has_match(words, full);
+  return has_match(words, error == EROFS ? read_only : failed);
 }
 
 bool names_disk_error(std::string_view words) {

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "sim/process/command.h"
 #include "sim/process/files/file_copy.h"
 #include "sim/process/files/paths.h"
 
