@@ -9,6 +9,7 @@
 #include <iostream>
 #include <iterator>
 #include <nlohmann/json.hpp>
+#include <span>
 
 #include "base/text.h"
 #include "cli/common/json_with_names.h"
@@ -17,6 +18,7 @@
 #include "runtime/asio/real_world.h"
 #include "zookeeper/client/client.h"
 #include "zookeeper/client/connect_string.h"
+#include "zookeeper/client/pipeline.h"
 #include "zookeeper/protocol/path.h"
 
 namespace faultline::cli {
@@ -63,6 +65,15 @@ std::string cell_of(const Json& value) {
   return value.is_null() ? "-" : json_with_names(value);
 }
 
+/// Orders paths as a walk of the tree does: a znode's descendants come before its next sibling.
+bool precedes_in_tree(const std::string& one, const std::string& other) {
+  const auto rank = [](char letter) {
+    return letter == '/' ? 0 : static_cast<unsigned char>(letter);
+  };
+  const auto [left, right] = std::ranges::mismatch(one, other);
+  return right != other.end() && (left == one.end() || rank(*left) < rank(*right));
+}
+
 class ZnodeCommand {
  public:
   ZnodeCommand(const ZnodeOptions& options, RealWorld& world, ClientConfig config,
@@ -106,12 +117,23 @@ class ZnodeCommand {
     std::fflush(stdout);
   }
 
-  /// Sends an operation, and turns an error response into an `Error` with a hint. The code
-  /// `tolerated` counts as success.
   Result<Response> call(const Operation& operation,
                         zookeeper::ErrorCode tolerated = zookeeper::ErrorCode::ok) {
     Response response = client_.call(operation, deadline());
-    if (response.error == zookeeper::ErrorCode::ok || response.error == tolerated) return response;
+    TRY(check(operation, response, tolerated));
+    return response;
+  }
+
+  Result<> call_each(OpCode code, std::span<const std::string> paths,
+                     const ResponseHandler& handle) {
+    return call_for_each(client_, env_.clock, std::chrono::milliseconds(options_.timeout_ms), code,
+                         paths, handle);
+  }
+
+  /// Turns an error response into an `Error` with a hint. The code `tolerated` counts as success.
+  Result<> check(const Operation& operation, const Response& response,
+                 zookeeper::ErrorCode tolerated) const {
+    if (response.error == zookeeper::ErrorCode::ok || response.error == tolerated) return {};
 
     static const std::map<zookeeper::ErrorCode, std::string_view> hints{
         {zookeeper::ErrorCode::connection_loss,
@@ -137,17 +159,19 @@ class ZnodeCommand {
   /// before their children. A znode that is deleted during the walk counts as having no children.
   Result<std::vector<std::string>> paths_below(bool recursive) {
     std::vector<std::string> found;
-    for (std::vector<std::string> left{path_}; !left.empty();) {
-      const std::string path = std::move(left.back());
-      left.pop_back();
-      if (path != path_) found.push_back(path);
-      if (path != path_ && !recursive) continue;
+    for (std::vector<std::string> level{path_}; !level.empty();) {
       const zookeeper::ErrorCode tolerated =
-          path == path_ ? zookeeper::ErrorCode::ok : zookeeper::ErrorCode::no_node;
-      std::vector<std::string> names =
-          TRY(call({.code = OpCode::get_children, .path = path}, tolerated)).names;
-      std::ranges::sort(names, std::greater());
-      for (const std::string& name : names) left.push_back(child_path(path, name));
+          found.empty() ? zookeeper::ErrorCode::ok : zookeeper::ErrorCode::no_node;
+      std::vector<std::string> children;
+      TRY(call_each(OpCode::get_children, level,
+                    [&](const Operation& parent, const Response& response) {
+                      for (const std::string& name : response.names)
+                        children.push_back(child_path(parent.path, name));
+                      return check(parent, response, tolerated);
+                    }));
+      found.append_range(children);
+      if (!recursive) break;
+      level = std::move(children);
     }
     return found;
   }
@@ -157,22 +181,26 @@ class ZnodeCommand {
 
     Table table({"PATH", "BYTES", "VERSION", "CHILDREN", "MODIFIED", "SESSION"});
     Json json = Json::array();
-    const std::vector<std::string> paths = TRY(paths_below(options_.recursive));
-    for (const std::string& path : paths) {
-      const Response found = client_.call({.code = OpCode::exists, .path = path}, deadline());
-      if (found.error == zookeeper::ErrorCode::no_node) continue;
-      if (found.error != zookeeper::ErrorCode::ok) {
-        json.push_back({{"path", shown(path)}, {"error", to_string(found.error)}});
-        table.add({shown(path), "-", "-", "-", to_string(found.error), "-"});
-        continue;
-      }
-
+    std::vector<std::string> paths = TRY(paths_below(options_.recursive));
+    std::ranges::sort(paths, precedes_in_tree);
+    const auto add_row = [&](const Operation& asked, const Response& found) -> Result<> {
+      const std::string path = shown(asked.path);
       const Stat& stat = found.stat;
-      json.push_back(json_of(shown(path), stat));
-      table.add({shown(path), std::to_string(stat.data_length), std::to_string(stat.version),
-                 std::to_string(stat.num_children), stat.mtime != 0 ? time_text(stat.mtime) : "-",
-                 stat.ephemeral_owner != 0 ? hex(stat.ephemeral_owner) : "-"});
-    }
+      if (found.error == zookeeper::ErrorCode::no_auth) {
+        json.push_back({{"path", path}, {"error", to_string(found.error)}});
+        table.add({path, "-", "-", "-", to_string(found.error), "-"});
+      } else if (found.error != zookeeper::ErrorCode::ok) {
+        return check(asked, found, zookeeper::ErrorCode::no_node);
+      } else if (options_.json) {
+        json.push_back(json_of(path, stat));
+      } else {
+        table.add({path, std::to_string(stat.data_length), std::to_string(stat.version),
+                   std::to_string(stat.num_children), stat.mtime != 0 ? time_text(stat.mtime) : "-",
+                   stat.ephemeral_owner != 0 ? hex(stat.ephemeral_owner) : "-"});
+      }
+      return {};
+    };
+    TRY(call_each(OpCode::exists, paths, add_row));
 
     options_.json ? print(json, "") : table.print();
     return {};
@@ -248,8 +276,9 @@ class ZnodeCommand {
     std::vector<std::string> below =
         options_.recursive ? TRY(paths_below(true)) : std::vector<std::string>();
     std::ranges::reverse(below);
-    for (const std::string& path : below)
-      TRY(call({.code = OpCode::remove, .path = path}, zookeeper::ErrorCode::no_node));
+    TRY(call_each(OpCode::remove, below, [&](const Operation& removal, const Response& response) {
+      return check(removal, response, zookeeper::ErrorCode::no_node);
+    }));
     TRY(call({.code = OpCode::remove, .path = path_, .version = options_.version}));
 
     print({{"deleted", below.size() + 1}},
