@@ -4,6 +4,7 @@
 #include "broker/security/acl/table.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "base/subnet.h"
 
@@ -110,8 +111,28 @@ bool Table::contains(const Binding& binding) const {
   return found != patterns->of(binding.pattern_type).end() && found->second.contains(binding);
 }
 
+const Table::Bindings* Table::of_only_pattern(const Filter& filter) const {
+  const bool is_one_type =
+      filter.pattern_type == PatternType::literal || filter.pattern_type == PatternType::prefixed;
+  if (!filter.principal || !filter.name || !is_one_type ||
+      filter.resource_type == ResourceType::any)
+    return nullptr;
+
+  static const Bindings none;
+  const Patterns<Bindings>* patterns = patterns_of(*filter.principal, filter.resource_type);
+  if (patterns == nullptr) return &none;
+  const auto found = patterns->of(filter.pattern_type).find(*filter.name);
+  return found == patterns->of(filter.pattern_type).end() ? &none : &found->second;
+}
+
 std::vector<Binding> Table::matching(const Filter& filter) const {
   std::vector<Binding> found;
+  if (const Bindings* bindings = of_only_pattern(filter)) {
+    std::ranges::copy_if(*bindings, std::back_inserter(found),
+                         [&](const Binding& binding) { return filter.matches(binding); });
+    return found;
+  }
+
   const auto search = [&](const Patterns<Bindings>::ByName& patterns) {
     for (const auto& [name, bindings] : patterns) {
       for (const Binding& binding : bindings) {
@@ -134,6 +155,7 @@ std::vector<Binding> Table::matching(const Filter& filter) const {
 }
 
 std::size_t Table::candidates(const Filter& filter) const {
+  if (const Bindings* bindings = of_only_pattern(filter)) return bindings->size();
   if (!filter.principal) return size_;
   const auto own = principals_.find(*filter.principal);
   return own == principals_.end() ? 0 : own->second.size;

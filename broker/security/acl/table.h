@@ -71,6 +71,8 @@ class Table {
   };
 
   const Patterns<Bindings>* patterns_of(std::string_view principal, ResourceType type) const;
+  /// Returns the bindings of the filter's principal and pattern, or null if it selects several.
+  const Bindings* of_only_pattern(const Filter& filter) const;
   std::optional<Permission> verdict_on(const Requester& requester, Operation operation,
                                        ResourceType type, std::string_view name,
                                        PatternType pattern_type) const;
