@@ -6,7 +6,9 @@
 #include <cstdio>
 #include <deque>
 #include <filesystem>
+#include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "base/names/printable.h"
 #include "base/text.h"
@@ -79,17 +81,30 @@ void print_damage_as_json(const DamageReports& logs, bool given_up) {
   fmt::print("{}\n", nlohmann::json{{"damaged", std::move(list)}, {"given_up", given_up}}.dump(2));
 }
 
-/// Names the copies of a log that the broker has set aside, or will set aside at its next start.
-void print_copies(const std::string& data, const std::string& log) {
-  std::vector<std::string> folders;
+/// The paths in the data directories by their names, and those of strays by their former names.
+struct FoldersByName {
+  std::map<std::string, std::vector<std::string>> present;
+  std::map<std::string, std::vector<std::string>> former;
+};
+
+FoldersByName folders_in(const std::string& data) {
+  FoldersByName folders;
   for (const std::string_view directory : list_items(data)) {
     std::error_code ignored;
     for (const auto& entry : std::filesystem::directory_iterator(directory, ignored)) {
       const std::string name = entry.path().filename();
-      if (name == log || former_name_of_stray(name) == name_in_stray(log))
-        folders.push_back(entry.path());
+      const std::optional<std::string_view> former = former_name_of_stray(name);
+      (former ? folders.former[std::string(*former)] : folders.present[name])
+          .push_back(entry.path());
     }
   }
+  return folders;
+}
+
+/// Names the copies of a log that the broker has set aside, or will set aside at its next start.
+void print_copies(FoldersByName& all, const std::string& log) {
+  std::vector<std::string> folders = all.present[log];
+  folders.append_range(all.former[std::string(name_in_stray(log))]);
   if (folders.size() < 2) return;
   std::ranges::sort(folders);
   fmt::print(
@@ -105,9 +120,10 @@ void list_damage(const SalvageOptions& options, const DamageReports& logs) {
   fmt::print("{} damaged. Nothing was changed.\n\n",
              logs.size() == 1 ? "1 log is" : fmt::format("{} logs are", logs.size()));
   std::string names;
+  FoldersByName folders = folders_in(options.data);
   for (const LogDamageReport& log : logs) {
     print_damage(log);
-    print_copies(options.data, log.name);
+    print_copies(folders, log.name);
     names += " " + shell_word(log_name(log));
   }
   fmt::print(
@@ -119,15 +135,16 @@ void list_damage(const SalvageOptions& options, const DamageReports& logs) {
 
 Result<> give_up(const SalvageOptions& options, PartitionDirectories& directories,
                  DamageReports logs) {
+  std::set<std::string> damaged;
+  for (const LogDamageReport& log : logs) damaged.insert(log_name(log));
   for (const std::string& name : options.give_up) {
-    if (std::ranges::find(logs, name, log_name) == logs.end())
+    if (!damaged.contains(name))
       return Error(Errc::invalid_argument,
                    "--give-up: there is no damaged log named '" + name + "'; nothing was changed");
   }
 
-  std::erase_if(logs, [&](const LogDamageReport& log) {
-    return std::ranges::count(options.give_up, log_name(log)) == 0;
-  });
+  const std::set<std::string> chosen(options.give_up.begin(), options.give_up.end());
+  std::erase_if(logs, [&](const LogDamageReport& log) { return !chosen.contains(log_name(log)); });
   for (const LogDamageReport& log : logs) {
     if (!options.json) print_damage(log);
     TRY(salvage_log(directories, log));

@@ -6,7 +6,10 @@
 #include <cstdio>
 #include <deque>
 #include <filesystem>
+#include <map>
 #include <nlohmann/json.hpp>
+#include <set>
+#include <span>
 
 #include "base/names/printable.h"
 #include "base/text.h"
@@ -66,23 +69,30 @@ Result<> find_strays(Disk& disk, const std::string& directory, std::vector<Found
 /// Returns the strays that `names` name, by their whole path or by their path in a directory.
 Result<std::vector<FoundStray>> select_strays(const std::vector<FoundStray>& all,
                                               const std::vector<std::string>& names) {
+  const auto absolute = [](const std::string& path) {
+    return std::filesystem::absolute(path).lexically_normal().string();
+  };
+  // A path in a directory is relative, so the two kinds of key cannot collide.
+  std::map<std::string, std::set<std::size_t>> by_name;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    by_name[all[i].path].insert(i);
+    by_name[absolute(all[i].whole_path())].insert(i);
+  }
+
   std::vector<FoundStray> selected;
+  std::set<std::size_t> seen;
   for (std::string name : names) {
     while (name.ends_with('/')) name.pop_back();
-    const std::filesystem::path whole = std::filesystem::absolute(name).lexically_normal();
-    const auto is_named = [&](const FoundStray& one) {
-      return one.path == name ||
-             std::filesystem::absolute(one.whole_path()).lexically_normal() == whole;
-    };
-    const std::ptrdiff_t count = std::ranges::count_if(all, is_named);
-    if (count != 1) {
+    std::set<std::size_t> named = by_name[name];
+    named.insert_range(by_name[absolute(name)]);
+    if (named.size() != 1) {
       return Error(
           Errc::invalid_argument,
           fmt::format("{} '{}'; `faultline stray list` prints their paths",
-                      count == 0 ? "there is no stray named" : "several strays are named", name));
+                      named.empty() ? "there is no stray named" : "several strays are named",
+                      name));
     }
-    if (std::ranges::none_of(selected, is_named))
-      selected.push_back(*std::ranges::find_if(all, is_named));
+    if (seen.insert(*named.begin()).second) selected.push_back(all[*named.begin()]);
   }
   return selected;
 }
@@ -180,13 +190,28 @@ Result<bool> print_stray(Env& env, const FoundStray& stray, const RecordPrinter&
   return is_whole;
 }
 
+/// Removes strays of one folder, with one sync. Also after an error, it prints what is gone.
+Result<> remove_neighbours(Env& env, std::span<const FoundStray> strays) {
+  Disk& disk = *strays.front().disk;
+  std::string removed;
+  const Result<> erased = [&]() -> Result<> {
+    for (const FoundStray& one : strays) {
+      const std::uint64_t bytes = TRY(bytes_below(disk, one.path, no_deadline));
+      TRY(Eraser{disk, env.trace, no_deadline}.remove_all(one.path, EraseCause::operator_order));
+      removed += fmt::format("removed {} ({} bytes)\n", one.whole_path(), bytes);
+    }
+    return {};
+  }();
+  TRY(disk.sync_dir(parent_path(strays.front().path), no_deadline));
+  fmt::print("{}", removed);
+  return erased;
+}
+
 Result<> remove_strays(Env& env, const std::vector<FoundStray>& strays) {
-  for (const FoundStray& one : strays) {
-    const std::uint64_t bytes = TRY(bytes_below(*one.disk, one.path, no_deadline));
-    TRY(Eraser{*one.disk, env.trace, no_deadline}.remove_all(one.path, EraseCause::operator_order));
-    TRY(one.disk->sync_dir(parent_path(one.path), no_deadline));
-    fmt::print("removed {} ({} bytes)\n", one.whole_path(), bytes);
-  }
+  std::map<std::string, std::vector<FoundStray>> by_folder;
+  for (const FoundStray& one : strays)
+    by_folder[std::string(parent_path(one.whole_path()))].push_back(one);
+  for (const auto& [folder, neighbours] : by_folder) TRY(remove_neighbours(env, neighbours));
   if (strays.empty()) fmt::print("There is no stray to remove.\n");
   return {};
 }
