@@ -27,7 +27,7 @@ mapfile -t UNIT_PACKAGES < <(library_packages tests)
 # `./dev test` needs no database and no browser.
 TEST_PACKAGES=("${UNIT_PACKAGES[@]}" git kcat openssl iproute2)
 CI_PACKAGES=(ca-certificates chromium graphviz libgtest-dev make mariadb-server nats-server
-  parallel postgresql prometheus rabbitmq-server redis-server strace)
+  parallel postgresql prometheus rabbitmq-server redis-server strace time)
 NIGHTLY_PACKAGES=(etcd-server libpython3.13-testsuite munge slurm-client slurmctld slurmd
   zookeeper-bin)
 SANITIZER_PACKAGES=(libclang-rt-22-dev)

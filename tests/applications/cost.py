@@ -3,17 +3,14 @@ with all child processes. With --against, another build of Faultline has its tur
 after each measurement. The examples are built in build/cost."""
 
 import argparse
-import ctypes
-import os
 import pathlib
-import platform
 import shutil
-import struct
 import subprocess
 import sys
 import time
 
 from queues import QUEUE_EXAMPLES
+from search.task_clock import TaskClock
 from services import SERVICES, copy_to
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -63,24 +60,6 @@ PROGRAMS = {
     "celery-rabbitmq": queue_example("celery-rabbitmq"),
     "first-failure": faulty_example,
 }
-
-
-class TaskClock:
-    """Counts the processor time of this process and of all its later descendants. The resource
-    usage of a child would miss the supervised programs, because their container reaps them."""
-
-    def __init__(self):
-        software, task_clock, inherit, exclude_kernel, close_on_exec = 1, 1, 1 << 1, 1 << 5, 8
-        event = struct.pack("IIQQQQQ", software, 128, task_clock, 0, 0, 0, inherit | exclude_kernel)
-        perf_event_open = {"x86_64": 298, "aarch64": 241}[platform.machine()]
-        self.file = ctypes.CDLL(None).syscall(
-            perf_event_open, event.ljust(128, b"\0"), 0, -1, -1, close_on_exec
-        )
-        if self.file < 0:
-            sys.exit("perf_event_open is refused: run this as root")
-
-    def seconds(self):
-        return struct.unpack("Q", os.read(self.file, 8))[0] / 1e9
 
 
 def search(program, folder, arguments, clock):

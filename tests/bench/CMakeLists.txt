@@ -7,3 +7,9 @@ target_link_libraries(faultline_bench
     faultline::client faultline::asio faultline::linearizability faultline::isolation
     faultline::messaging faultline::reports ${FAULTLINE_MALLOC})
 faultline_compile(faultline_bench hot)
+
+# A user of the installed libraries, which `./dev bench breadth` times like a command.
+add_executable(faultline_property_bench breadth/property_bench.cc)
+target_link_libraries(faultline_property_bench
+  PRIVATE fmt::fmt faultline::broker_system faultline::property ${FAULTLINE_MALLOC})
+faultline_compile(faultline_property_bench cold)

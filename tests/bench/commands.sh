@@ -15,6 +15,10 @@ usage: ./dev bench NAME [OPTIONS]
   bench app published [ROW...]    which published bugs of clients and applications `app` finds
                                   (hours); the next call resumes; ROW may be a table: clients,
                                   applications or blind
+  bench breadth [--only ROW...]   how the time and memory of each command grow with an input ten
+                                  times as large; --list names the rows
+  bench against PROGRAM           runs of a hunt, idle partitions and unknown outcomes, beside
+                                  another build
   bench programs [--only NAME]    what a simulated minute of other people's servers costs, and
                                   whether their runs are deterministic
   bench releases [TICKET...]      which published bugs of Apache Kafka a hunt finds in its releases
@@ -64,6 +68,19 @@ cmd_bench() {
     local -A modules=([zookeeper]=zookeeper.bench [fidelity]=bench.fidelity)
     build_program
     PYTHONPATH=$ROOT/tests exec "$PYTHON" -B -m "${modules[$1]}" \
+      --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
+  fi
+  if [[ $1 == breadth || $1 == against ]]; then
+    local -A modules=([breadth]=bench.breadth [against]=bench.breadth.against)
+    need time
+    if [[ $1 == breadth ]]; then
+      need kcat
+      with_app
+      build_program faultline_property_bench primary_backup
+    else
+      build_program
+    fi
+    PYTHONPATH=$ROOT/tests:$ROOT/tests/interop exec "$PYTHON" -B -m "${modules[$1]}" \
       --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
   fi
   if [[ $1 == image ]]; then
