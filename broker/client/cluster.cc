@@ -84,7 +84,7 @@ void Cluster::mark_stale(std::string_view topic) {
 }
 
 ClientResult<> Cluster::refresh_if_needed(const std::string& topic, Time deadline) {
-  wanted_at_[topic] = clock_.now();
+  want(topic);
   const TopicMetadata* found = metadata_.topic(topic);
   if (found != nullptr && is_fresh(*found)) return {};
   TRY(refresh(deadline));

@@ -61,6 +61,8 @@ class Cluster {
   ClientResult<std::int32_t> partition_count(const std::string& topic, Time deadline);
   /// Asks one broker once, unless the topic's metadata are fresh. Suspends.
   ClientResult<> refresh_if_needed(const std::string& topic, Time deadline);
+  /// Includes the topic in the next request for metadata, whichever topic causes that request.
+  void want(const std::string& topic) { wanted_at_[topic] = clock_.now(); }
   /// Call when a broker has contradicted the cached metadata of `topic`.
   void mark_stale(std::string_view topic);
   /// Records a broker's endpoint that came in a response other than Metadata.

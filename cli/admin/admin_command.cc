@@ -5,6 +5,7 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 
+#include "cli/admin/topic_batches.h"
 #include "cli/common/print_line.h"
 #include "cli/common/table.h"
 #include "reports/json_text.h"
@@ -23,6 +24,16 @@ std::string word_for(const client::ClientResult<>& outcome, std::string_view wel
 
 bool is_failure(const client::ClientResult<>& outcome) {
   return !outcome && outcome.error().code != protocol::ErrorCode::election_not_needed;
+}
+
+/// Errors: the first one of a topic.
+client::ClientResult<client::TopicsByName> describe_existing_topics(
+    const Administration& cluster, const std::set<std::string>& names) {
+  client::TopicsByName topics = TRY(describe_topics(cluster, names));
+  for (const auto& [name, topic] : topics) {
+    if (topic.error != protocol::ErrorCode::none) return ClientError(topic.error, name);
+  }
+  return topics;
 }
 
 }  // namespace
@@ -80,12 +91,16 @@ Result<TopicPartition> parse_partition(std::string_view text) {
 client::ClientResult<std::set<TopicPartition>> named_partitions(
     const Administration& cluster, const std::vector<std::string>& names) {
   std::set<TopicPartition> partitions;
+  std::set<std::string> whole_topics;
   for (const std::string& name : names) {
-    if (name.find(':') != std::string::npos) {
+    if (name.contains(':')) {
       partitions.insert(TRY(parse_partition(name)));
-      continue;
+    } else {
+      whole_topics.insert(name);
     }
-    const client::TopicMetadata topic = TRY(cluster.admin.describe_topic(name, cluster.deadline()));
+  }
+
+  for (const auto& [name, topic] : TRY(describe_existing_topics(cluster, whole_topics))) {
     for (const auto& [index, partition] : topic.partitions) partitions.insert({name, index});
   }
   return partitions;
@@ -95,15 +110,12 @@ client::ClientResult<std::set<TopicPartition>> existing_partitions(
     const Administration& cluster, const std::vector<std::string>& names) {
   std::set<TopicPartition> partitions = TRY(named_partitions(cluster, names));
 
-  // The set is sorted, so this finds each topic's highest index. Only that index needs checking.
-  std::map<std::string, std::int32_t> highest;
-  for (const TopicPartition& partition : partitions) highest[partition.topic] = partition.partition;
-  for (const auto& [name, index] : highest) {
-    const client::TopicMetadata topic = TRY(cluster.admin.describe_topic(name, cluster.deadline()));
-    if (!topic.partitions.contains(index)) {
-      return ClientError(protocol::ErrorCode::unknown_topic_or_partition,
-                         to_string(TopicPartition{name, index}));
-    }
+  std::set<std::string> topic_names;
+  for (const TopicPartition& partition : partitions) topic_names.insert(partition.topic);
+  const client::TopicsByName topics = TRY(describe_existing_topics(cluster, topic_names));
+  for (const TopicPartition& partition : partitions) {
+    if (!topics.at(partition.topic).partitions.contains(partition.partition))
+      return ClientError(protocol::ErrorCode::unknown_topic_or_partition, to_string(partition));
   }
   return partitions;
 }

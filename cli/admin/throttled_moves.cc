@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "broker/client/admin/visibility.h"
+#include "cli/admin/topic_batches.h"
 #include "cli/common/print_line.h"
 
 namespace faultline::cli {
@@ -30,30 +31,33 @@ constexpr std::size_t moves_at_once = 200;
 constexpr Duration move_poll_pause = 250ms;
 constexpr Duration move_progress_pause = 2s;
 
-/// Sets the throttle settings of `resource`, or removes them if `values` is absent.
-ClientResult<> set_throttle(const Administration& cluster, const client::ConfigResource& resource,
-                            const std::optional<std::array<std::string, 2>>& values) {
-  const ThrottleKeys& keys =
-      resource.type == client::ResourceType::topic ? throttle_lists : throttle_rates;
+/// An empty value removes its setting.
+std::vector<ConfigChange> throttle_changes(const ThrottleKeys& keys,
+                                           const std::array<std::string, 2>& values) {
   std::vector<ConfigChange> changes;
   for (std::size_t i = 0; i < keys.size(); ++i) {
     changes.push_back({ConfigChange::Operation::remove, std::string(keys[i]), std::nullopt});
-    if (values && !(*values)[i].empty())
-      changes.back() = {ConfigChange::Operation::set, std::string(keys[i]), (*values)[i]};
+    if (!values[i].empty())
+      changes.back() = {ConfigChange::Operation::set, std::string(keys[i]), values[i]};
   }
-
-  ClientResult<> done = cluster.admin.change_configs(resource, changes, cluster.deadline());
-  const bool was_deleted =
-      !done && done.error().code == protocol::ErrorCode::unknown_topic_or_partition;
-  return was_deleted ? ClientResult<>() : done;
+  return changes;
 }
 
 ClientResult<> set_rates(const Administration& cluster, const std::set<std::int32_t>& brokers,
                          std::int64_t bytes_per_second) {
   const std::string rate = bytes_per_second == 0 ? "" : std::to_string(bytes_per_second);
   for (const std::int32_t id : brokers)
-    TRY(set_throttle(cluster, {client::ResourceType::broker, std::to_string(id)}, {{rate, rate}}));
+    TRY(cluster.admin.change_configs({client::ResourceType::broker, std::to_string(id)},
+                                     throttle_changes(throttle_rates, {rate, rate}),
+                                     cluster.deadline()));
   return {};
+}
+
+ClientResult<> unthrottle_replicas(const Administration& cluster,
+                                   const std::set<std::string>& topics) {
+  TopicChanges changes;
+  for (const std::string& topic : topics) changes[topic] = throttle_changes(throttle_lists, {});
+  return change_topics(cluster, changes);
 }
 
 /// Throttles the current replicas as senders, since any of them may be the leader, and the new
@@ -73,10 +77,12 @@ ClientResult<std::set<std::string>> throttle_replicas(const Administration& clus
   }
 
   std::set<std::string> topics;
+  TopicChanges changes;
   for (const auto& [topic, values] : lists) {
-    TRY(set_throttle(cluster, {client::ResourceType::topic, topic}, values));
+    changes[topic] = throttle_changes(throttle_lists, values);
     topics.insert(topic);
   }
+  TRY(change_topics(cluster, changes));
   return topics;
 }
 
@@ -142,11 +148,18 @@ class MoveProgress {
 /// being cancelled. The check is retried, because a broker's metadata can lag behind the
 /// controller's.
 ClientResult<> confirm_moved(const Administration& cluster, const Assignment& batch) {
+  std::set<std::string> names;
+  for (const auto& [name, replicas] : batch) names.insert(name.topic);
   for (const Time deadline = cluster.deadline();;) {
-    const Assignment now = TRY(admin::describe_layout(cluster)).partitions;
+    const client::TopicsByName topics = TRY(describe_topics(cluster, names));
+    for (const auto& [name, topic] : topics) {
+      if (topic.error == protocol::ErrorCode::topic_authorization_failed)
+        return client::ClientError(topic.error, name);
+    }
     const auto differs = std::ranges::find_if(batch, [&](const auto& move) {
-      const auto found = now.find(move.first);
-      return found != now.end() && found->second != move.second;
+      const auto& partitions = topics.at(move.first.topic).partitions;
+      const auto found = partitions.find(move.first.partition);
+      return found != partitions.end() && found->second.replicas != move.second;
     });
     if (differs == batch.end()) return {};
     if (cluster.clock.now() >= deadline)
@@ -215,8 +228,7 @@ ClientResult<> carry_out(const Administration& cluster, const PlannedMoves& move
     std::set<std::string> topics;
     if (throttles) topics = TRY(throttle_replicas(cluster, moves, batch));
     TRY(move_batch(cluster, batch, progress));
-    for (const std::string& topic : topics)
-      TRY(set_throttle(cluster, {client::ResourceType::topic, topic}, std::nullopt));
+    TRY(unthrottle_replicas(cluster, topics));
   }
   return throttles ? set_rates(cluster, moves.layout.serving, 0) : ClientResult<>();
 }
@@ -230,10 +242,11 @@ ClientResult<> finish_moves(const Administration& cluster) {
     TRY(sleep_until(after(cluster.clock.now(), move_poll_pause)));
   }
 
-  for (const auto& [name, topic] :
-       TRY(client::list_all_topics(cluster.admin.cluster(), cluster.deadline())))
-    TRY(set_throttle(cluster, {client::ResourceType::topic, name}, std::nullopt));
-  return set_rates(cluster, TRY(admin::describe_layout(cluster)).serving, 0);
+  const controller::ClusterLayout layout = TRY(admin::describe_layout(cluster));
+  std::set<std::string> topics;
+  for (const auto& [name, replicas] : layout.partitions) topics.insert(name.topic);
+  TRY(unthrottle_replicas(cluster, topics));
+  return set_rates(cluster, layout.serving, 0);
 }
 
 std::string size_in_words(std::int64_t bytes) {

@@ -27,16 +27,18 @@ client::ClientResult<ReplicaReports> ask_replicas(const Administration& cluster,
       TRY(cluster.admin.describe_topic(topic, cluster.deadline()));
 
   ReplicaReports reports;
-  std::set<std::int32_t> brokers;
+  std::map<std::int32_t, std::set<TopicPartition>> brokers;
   for (const auto& [index, partition] : metadata.partitions) {
     for (const std::int32_t broker : partition.replicas) {
       reports.try_emplace({index, broker});
-      if (std::ranges::count(partition.offline, broker) == 0) brokers.insert(broker);
+      if (std::ranges::count(partition.offline, broker) == 0)
+        brokers[broker].insert({topic, index});
     }
   }
 
-  for (const std::int32_t broker : brokers) {
-    const auto directories = cluster.admin.describe_log_dirs(broker, cluster.deadline());
+  for (const auto& [broker, partitions] : brokers) {
+    const auto directories =
+        cluster.admin.describe_log_dirs(broker, cluster.deadline(), partitions);
     if (!directories) continue;
     for (const client::LogDirDescription& directory : *directories) {
       for (const client::ReplicaSize& replica : directory.replicas) {

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -259,10 +260,12 @@ class Admin {
 
   /// Includes fenced brokers, if the version of the responding broker can report them.
   ClientResult<ClusterDescription> describe_cluster(Time deadline);
-  /// Errors of a single directory are in its description.
-  ClientResult<std::vector<LogDirDescription>> describe_log_dirs(std::int32_t broker,
-                                                                 Time deadline);
-  ClientResult<BrokerStatus> describe_status(std::int32_t broker, Time deadline);
+  /// Errors of a single directory are in its description. Unless `only` is empty, the directories
+  /// list only those replicas.
+  ClientResult<std::vector<LogDirDescription>> describe_log_dirs(
+      std::int32_t broker, Time deadline, const std::set<TopicPartition>& only = {});
+  ClientResult<BrokerStatus> describe_status(std::int32_t broker, Time deadline,
+                                             const std::set<TopicPartition>& only = {});
   ClientResult<std::vector<ConfigEntry>> describe_configs(const ConfigResource& resource,
                                                           Time deadline);
   /// Replaces the whole configuration. Prefer change_configs().

@@ -88,18 +88,26 @@ ClientResult<ClusterDescription> Admin::describe_cluster(Time deadline) {
   return cluster;
 }
 
-ClientResult<std::vector<LogDirDescription>> Admin::describe_log_dirs(std::int32_t broker,
-                                                                      Time deadline) {
-  return TRY(describe_status(broker, deadline)).directories;
+ClientResult<std::vector<LogDirDescription>> Admin::describe_log_dirs(
+    std::int32_t broker, Time deadline, const std::set<TopicPartition>& only) {
+  return TRY(describe_status(broker, deadline, only)).directories;
 }
 
-ClientResult<BrokerStatus> Admin::describe_status(std::int32_t broker, Time deadline) {
+ClientResult<BrokerStatus> Admin::describe_status(std::int32_t broker, Time deadline,
+                                                  const std::set<TopicPartition>& only) {
+  protocol::DescribeLogDirsRequest request;
+  for (const TopicPartition& partition : only) {
+    auto& topics = request.topics ? *request.topics : request.topics.emplace();
+    if (topics.empty() || topics.back().topic != partition.topic)
+      topics.push_back({partition.topic, {}});
+    topics.back().partitions.push_back(partition.partition);
+  }
+
   const auto response =
       TRY(retrying(deadline, [&]() -> ClientResult<protocol::DescribeLogDirsResponse> {
         if (!cluster_.metadata().brokers.contains(broker))
           TRY(cluster_.describe(std::vector<std::string>{}, deadline));
-        auto said =
-            TRY(cluster_.call(broker, protocol::DescribeLogDirsRequest{}, {.deadline = deadline}));
+        auto said = TRY(cluster_.call(broker, request, {.deadline = deadline}));
         if (said.error_code != ErrorCode::none)
           return ClientError(said.error_code, "DescribeLogDirs");
         return said;

@@ -3,6 +3,7 @@
 // transactions, queries the coordinators, and lists them again. A transaction hangs if it is in
 // both lists but no coordinator knows it.
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "broker/client/admin/admin_error.h"
@@ -10,6 +11,7 @@
 #include "broker/client/admin/visibility.h"
 #include "broker/client/coordinator.h"
 #include "broker/protocol/messages/describe_producers.h"
+#include "broker/protocol/messages/describe_transactions.h"
 #include "broker/protocol/messages/write_txn_markers.h"
 
 namespace faultline::client {
@@ -67,6 +69,32 @@ std::pair<TopicPartition, std::int64_t> first_record_of(const OpenTransaction& o
   return {open.partition, open.start_offset};
 }
 
+/// Pairs of a producer id and a partition of its transaction.
+using TrackedPartitions = std::set<std::pair<std::int64_t, TopicPartition>>;
+
+/// Asks a coordinator once about all `ids`. Returns: the ids that it has not described.
+std::set<std::string> add_tracked(Cluster& cluster, std::int32_t coordinator,
+                                  const std::vector<std::string>& ids, Time deadline,
+                                  TrackedPartitions& tracked) {
+  constexpr int ids_in_request_max = 500;
+  std::set<std::string> missing(ids.begin(), ids.end());
+  for (const auto batch : ids | std::views::chunk(ids_in_request_max)) {
+    const protocol::DescribeTransactionsRequest request{
+        .transactional_ids = {batch.begin(), batch.end()}};
+    const auto response = cluster.call(coordinator, request, {.deadline = deadline});
+    if (!response) break;
+    for (const auto& said : response->transaction_states) {
+      if (said.error_code != ErrorCode::none) continue;
+      missing.erase(said.transactional_id);
+      for (const auto& topic : said.topics) {
+        for (const std::int32_t index : topic.partitions)
+          tracked.emplace(said.producer_id, TopicPartition{topic.topic, index});
+      }
+    }
+  }
+  return missing;
+}
+
 }  // namespace
 
 ClientResult<OpenTransactions> TransactionAdmin::open_in(const std::set<TopicPartition>& partitions,
@@ -85,14 +113,22 @@ ClientResult<OpenTransactions> TransactionAdmin::hanging_in(
   // Rule out the transactions that a coordinator still tracks.
   std::vector<std::int64_t> producer_ids;
   for (const OpenTransaction& open : suspects) producer_ids.push_back(open.producer_id);
+  std::map<std::int32_t, std::vector<std::string>> by_coordinator;
   for (const auto& [id, summary] : TRY(list(deadline, producer_ids))) {
-    if (!summary.is_open()) continue;
-    const TransactionDescription known = TRY(describe(id, deadline));
-    std::erase_if(suspects, [&](const OpenTransaction& open) {
-      return open.producer_id == known.summary.producer_id &&
-             known.partitions.contains(open.partition);
-    });
+    if (summary.is_open()) by_coordinator[summary.coordinator].push_back(id);
   }
+  TrackedPartitions tracked;
+  for (const auto& [coordinator, ids] : by_coordinator) {
+    // describe() retries, and follows a coordinator that has moved.
+    for (const std::string& id : add_tracked(cluster_, coordinator, ids, deadline, tracked)) {
+      const TransactionDescription known = TRY(describe(id, deadline));
+      for (const TopicPartition& partition : known.partitions)
+        tracked.emplace(known.summary.producer_id, partition);
+    }
+  }
+  std::erase_if(suspects, [&](const OpenTransaction& open) {
+    return tracked.contains({open.producer_id, open.partition});
+  });
 
   // Rule out the transactions that have ended in the meantime.
   const OpenTransactions still_open = TRY(open_in(partitions, deadline));

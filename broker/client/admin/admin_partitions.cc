@@ -19,13 +19,11 @@ ClientResult<> outcome(const TopicPartition& partition, ErrorCode code,
       code, message.has_value() ? to_string(partition) + ": " + *message : to_string(partition));
 }
 
-/// Finds or adds the entry for the topic `name` in a request's topic list. `name_of` is the member
-/// that holds an entry's topic name.
+/// Returns the last entry of a request's topic list, after adding one if that is not for the topic
+/// `name`. `name_of` is the member that holds an entry's topic name.
 template <class Topics>
 auto& topic_of(Topics& topics, std::string_view name, std::string Topics::value_type::* name_of) {
-  for (auto& topic : topics) {
-    if (topic.*name_of == name) return topic;
-  }
+  if (!topics.empty() && topics.back().*name_of == name) return topics.back();
   auto& made = topics.emplace_back();
   made.*name_of = std::string(name);
   return made;
@@ -93,7 +91,9 @@ ClientResult<PartitionOutcomes> Admin::elect_leaders(
   request.election_type = type;
   if (partitions.has_value()) {
     auto& topics = request.topic_partitions.emplace();
-    for (const TopicPartition& partition : *partitions) {
+    std::vector<TopicPartition> by_topic = *partitions;
+    std::ranges::stable_sort(by_topic, {}, &TopicPartition::topic);
+    for (const TopicPartition& partition : by_topic) {
       topic_of(topics, partition.topic, &protocol::ElectLeadersRequest::Topic::topic)
           .partitions.push_back(partition.partition);
     }

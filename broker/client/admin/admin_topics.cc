@@ -164,6 +164,8 @@ ClientResult<std::int64_t> Admin::delete_records(const TopicPartition& partition
 
 ClientResult<std::map<TopicPartition, ClientResult<FoundOffset>>> Admin::offsets(
     const std::map<TopicPartition, std::int64_t>& wanted, Time deadline, Isolation isolation) {
+  // Otherwise each topic would cause a request that names all topics before it.
+  for (const auto& [partition, timestamp] : wanted) cluster_.want(partition.topic);
   return list_offsets(cluster_, wanted, isolation, deadline);
 }
 
