@@ -110,7 +110,9 @@ def check_javascript(files: list[Path], _: Options) -> bool:
     results = [passes(programs / "eslint", "-c", JAVASCRIPT_TOOLS / "eslint.config.mjs", *files)]
 
     sources = [file for file in files if not is_test(file)]
-    tsc = "--ignoreConfig", "--checkJs", "--noEmit", "--strict", "--module", "nodenext"
+    # By default, nodenext takes every file for a module, also a script of a page.
+    modules = "--module", "nodenext", "--moduleDetection", "auto"
+    tsc = "--ignoreConfig", "--checkJs", "--noEmit", "--strict", *modules
     types = "--types", "node", "--typeRoots", JAVASCRIPT_TOOLS / "node_modules/@types"
     for project, members in by_project(sources, "package.json").items():
         with copy_of(project, members) as (copy, copied):
