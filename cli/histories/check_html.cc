@@ -48,6 +48,7 @@ reports::Diagram diagram_of_log(const checkers::LogHistory& history,
       [](const checkers::LogOperation& done) { return done.completed != Time{}; });
   if (diagram.has_clock) diagram.faults = history.faults;
   set_operations(diagram, reports::operations_of(history, diagram.has_clock), finding.witness);
+  diagram.records = reports::record_trails(history, {}, {finding.witness, diagram.has_clock});
   diagram.group =
       reports::group_timeline(diagram, history, reports::group_of(finding), finding.subject.name);
   return diagram;

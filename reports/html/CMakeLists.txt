@@ -1,4 +1,5 @@
 faultline_component(html
+  SUBFOLDERS . details
   COLD
   DEPS reports checkers base
   PRIVATE_LIBS nlohmann_json::nlohmann_json fmt::fmt)
@@ -6,8 +7,9 @@ faultline_component(html
 if(plots IN_LIST FAULTLINE_WITH)
   set(dygraphs ${FAULTLINE_DYGRAPHS})
 endif()
-set(scripts common labels time_scale drawing diagram replicas timeline_axis lifetimes group
-  transactions cycle plots moment player_nodes player_logs player main)
+set(scripts common labels names address items time_field time_scale drawing diagram replicas
+  timeline_axis lifetimes group transactions cycle plots moment player_nodes player_logs player
+  pinned lookup main)
 list(TRANSFORM scripts REPLACE "(.+)" "web/\\1.js")
 list(JOIN scripts , scripts)
 faultline_embed_constants(html reports/html/assets.h faultline::reports::assets

@@ -17,6 +17,7 @@
 #include "checkers/history.h"
 #include "reports/explanation.h"
 #include "reports/html/coordination.h"
+#include "reports/html/details/record_trails.h"
 
 namespace faultline::reports {
 
@@ -182,6 +183,7 @@ struct Diagram {
   /// The heading for the subjects of operations and messages, such as "Partitions" or "Keys".
   std::string subjects_title = "Subjects";
   std::string counted = "operations";  // The unit of Operation::records.
+  RecordTrails records{};
 };
 
 /// Returns a history's operations in their original order. Without a clock, event numbers serve as

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "reports/html/details/long_texts.h"
 #include "reports/html/markup.h"
 #include "reports/html/plots.h"
 #include "reports/html/snapshots.h"
@@ -93,6 +94,7 @@ class DiagramWriter {
     json["messages"]["reach"] =
         std::min(json["messages"]["reach"].get<double>(), in_seconds(diagram_.message_reach));
     json["messages"]["until"] = in_seconds(std::min(diagram_.messages_until, diagram_.end));
+    add_long_texts(json["messages"], diagram_.messages, detailed_, max_text_bytes);
     json["operations"] = list(diagram_.operations, operation_budget);
     json["marks"] = list(diagram_.marks, list_budget);
     json["faults"] = list(diagram_.faults, list_budget);
@@ -186,6 +188,7 @@ class DiagramWriter {
               {"gist", content.gist},
               {"text", shortened(content.text, max_text_bytes)},
               {"subjects", content.subjects}};
+    json["id"] = &it - diagram_.messages.data();
     if (it.arrived) json["arrived"] = in_seconds(*it.arrived);
     json["tone"] = content.routine ? "routine" : "plain";
     if (content.error) json["tone"] = "error";

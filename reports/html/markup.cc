@@ -55,6 +55,14 @@ std::string shortened(std::string_view text, std::size_t bytes) {
   return std::string(text.substr(0, bytes)) + "…";
 }
 
+std::string name_markup(std::string_view name, std::size_t bytes) {
+  if (name.size() <= bytes) return markup(name);
+  std::string_view end = name.substr(name.size() - bytes * 2 / 3);
+  while (!end.empty() && (static_cast<unsigned char>(end.front()) & 0xc0) == 0x80)
+    end.remove_prefix(1);
+  return markup(shortened(name, bytes / 4)) + markup(end) + element("title", name);
+}
+
 std::string fill_slots(std::string_view pattern, const Slots& slots) {
   std::string result;
   for (std::size_t open = pattern.find("{{"); open != std::string_view::npos;

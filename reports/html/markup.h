@@ -23,6 +23,10 @@ std::string facts_html(std::span<const std::pair<std::string, std::string>> fact
 /// Truncates `text` to at most `bytes` bytes, and adds an ellipsis if anything was removed.
 std::string shortened(std::string_view text, std::size_t bytes);
 
+/// Returns the content of an SVG <text> for a name, in about `bytes` bytes. A long name keeps its
+/// end, which usually tells it apart, and shows in full when pointed at.
+std::string name_markup(std::string_view name, std::size_t bytes);
+
 using Slots = std::map<std::string_view, std::string>;
 
 /// Replaces each {{name}} in `pattern` with its slot, which must already be escaped. A section from

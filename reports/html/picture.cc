@@ -14,7 +14,7 @@ constexpr std::size_t max_milestones = 8;
 constexpr std::size_t max_columns = 8;
 constexpr std::size_t line_bytes = 72;
 // Pixels.
-constexpr int time_width = 84;
+constexpr int time_width = 100;
 constexpr int column_width = 92;
 constexpr int text_width = 570;
 constexpr int head_height = 40;
@@ -107,7 +107,7 @@ class Picture {
       svg += fmt::format(
           R"(<text x="{0}" y="24" text-anchor="middle" font-weight="600" font-size="12">{1}</text>)"
           R"(<path d="M{0} 32V{2}" stroke="#7a8597" stroke-opacity=".5"/>)",
-          x_of(lane), markup(shortened(lane, 13)), height - 8);
+          x_of(lane), name_markup(lane, 13), height - 8);
     }
 
     svg += bands();
@@ -206,7 +206,7 @@ std::string moment_text(const Diagram& diagram, Time at) {
   const double seconds = std::chrono::duration<double>(at.time_since_epoch()).count();
   if (!diagram.has_clock) return fmt::format("event {:.0f}", seconds);
   return diagram.end < Time(10ms) ? fmt::format("{} ns", at.time_since_epoch().count())
-                                  : fmt::format("{:.3f} s", seconds);
+                                  : checkers::seconds_text(at);
 }
 
 std::string picture_svg(const Diagram& diagram, std::span<const Cause> chain) {

@@ -9,6 +9,7 @@
 
 #include "reports/explanation_text.h"
 #include "reports/html/assets.h"
+#include "reports/html/details/trails_json.h"
 #include "reports/html/diagram_json.h"
 #include "reports/html/markup.h"
 #include "reports/html/matrix_table.h"
@@ -21,6 +22,9 @@ namespace {
 
 // The size limit for a displayed text. The embedded summary has the full text.
 constexpr std::size_t max_shown_bytes = 60'000;
+// The trails of records get the room that the rest of a report leaves, up to their own limit.
+constexpr std::size_t max_report_bytes = 4'800'000;
+constexpr std::size_t max_trails_bytes = 2'000'000;
 
 std::string list_items(std::span<const std::string> items) {
   std::string html;
@@ -199,57 +203,63 @@ std::string render_report(const Summary& summary, const Diagram& diagram) {
   const bool is_sentence_redundant =
       summary.sentence.ends_with(summary.headline) ||
       (diagram.program && !chain.empty() && chain.back().text == summary.sentence);
-  return fill_slots(
-      assets::report_html,
-      {{"name", shown(summary.name)},
-       {"verdict", shown(verdict_text(summary.verdict, summary.impact))},
-       {"tone", std::string(tone_of(summary))},
-       {"anomaly", shown(summary.anomaly)},
-       {"seed", summary.seed ? std::to_string(*summary.seed) : ""},
-       {"world", summary.is_real ? "real processes and real time: this run does not replay"
-                                 : "simulated time, networks and disks"},
-       {"repeat", summary.is_real ? "To run the scenario again" : "To replay it"},
-       {"replays", summary.is_real || summary.scenario.empty() ? "" : "yes"},
-       {"headline", shown(summary.headline)},
-       {"sentence", is_sentence_redundant ? "" : shown(summary.sentence)},
-       {"caveat", shown(summary.caveat)},
-       {"chain", chain_html(summary, diagram)},
-       {"fix", shown(summary.explanation.fix)},
-       {"guarantee", shown(summary.promise)},
-       {"source", shown(summary.source)},
-       {"mistakes", list_items(summary.mistakes)},
-       {"settings", list_items(summary.settings)},
-       {"origin", shown(summary.origin)},
-       {"parts", parts_html(summary)},
-       {"baseline", baseline_text(summary.explanation)},
-       {"scenario", shown(summary.scenario)},
-       {"command", shown(summary.command)},
-       {"subject", summary.explanation.history ? shown(summary.explanation.history->subject) : ""},
-       {"history", history_html(summary.explanation.history)},
-       {"record", summary.life ? shown(summary.life->subject) : ""},
-       {"life", summary.life ? life_html(*summary.life) : ""},
-       {"causes", std::to_string(groups.size())},
-       {"cause", groups.size() > 1 ? shown(group_text(groups.front())) : ""},
-       {"further", further_groups_html(groups)},
-       {"sequences", sequences_html(summary.explanation.sequences)},
-       {"stack", stack_html(summary.explanation.stack)},
-       {"threads", threads_html(summary.explanation.threads)},
-       {"setting", stack_html(summary.explanation.setting)},
-       {"changes", output_changes_html(diagram)},
-       {"transcript", transcript_html(diagram, chain)},
-       {"picture", picture_svg(diagram, chain)},
-       {"service", facts_html(summary.service)},
-       {"covered", facts_html(summary.covered)},
-       {"matrix", matrix_html(summary.matrix)},
-       {"tested", fmt::format("{} of {}", summary.matrix.tested(), summary.matrix.cells())},
-       {"details", shown(summary.details)},
-       {"build", shown(summary.build)},
-       {"hash", shown(summary.hash)},
-       {"summary", script_json(summary_json(summary))},
-       {"diagram", diagram_json(diagram, chain)},
-       {"styles", std::string(assets::styles)},
-       {"dygraphs", std::string(assets::dygraphs)},
-       {"script", std::string(assets::script)}});
+  Slots slots{
+      {"name", shown(summary.name)},
+      {"verdict", shown(verdict_text(summary.verdict, summary.impact))},
+      {"tone", std::string(tone_of(summary))},
+      {"anomaly", shown(summary.anomaly)},
+      {"seed", summary.seed ? std::to_string(*summary.seed) : ""},
+      {"world", summary.is_real ? "real processes and real time: this run does not replay"
+                                : "simulated time, networks and disks"},
+      {"repeat", summary.is_real ? "To run the scenario again" : "To replay it"},
+      {"replays", summary.is_real || summary.scenario.empty() ? "" : "yes"},
+      {"headline", shown(summary.headline)},
+      {"sentence", is_sentence_redundant ? "" : shown(summary.sentence)},
+      {"caveat", shown(summary.caveat)},
+      {"chain", chain_html(summary, diagram)},
+      {"fix", shown(summary.explanation.fix)},
+      {"guarantee", shown(summary.promise)},
+      {"source", shown(summary.source)},
+      {"mistakes", list_items(summary.mistakes)},
+      {"settings", list_items(summary.settings)},
+      {"origin", shown(summary.origin)},
+      {"parts", parts_html(summary)},
+      {"baseline", baseline_text(summary.explanation)},
+      {"scenario", shown(summary.scenario)},
+      {"command", shown(summary.command)},
+      {"subject", summary.explanation.history ? shown(summary.explanation.history->subject) : ""},
+      {"history", history_html(summary.explanation.history)},
+      {"record", summary.life ? shown(summary.life->subject) : ""},
+      {"life", summary.life ? life_html(*summary.life) : ""},
+      {"causes", std::to_string(groups.size())},
+      {"cause", groups.size() > 1 ? shown(group_text(groups.front())) : ""},
+      {"further", further_groups_html(groups)},
+      {"sequences", sequences_html(summary.explanation.sequences)},
+      {"stack", stack_html(summary.explanation.stack)},
+      {"threads", threads_html(summary.explanation.threads)},
+      {"setting", stack_html(summary.explanation.setting)},
+      {"changes", output_changes_html(diagram)},
+      {"transcript", transcript_html(diagram, chain)},
+      {"picture", picture_svg(diagram, chain)},
+      {"service", facts_html(summary.service)},
+      {"covered", facts_html(summary.covered)},
+      {"matrix", matrix_html(summary.matrix)},
+      {"tested", fmt::format("{} of {}", summary.matrix.tested(), summary.matrix.cells())},
+      {"details", shown(summary.details)},
+      {"build", shown(summary.build)},
+      {"hash", shown(summary.hash)},
+      {"summary", script_json(summary_json(summary))},
+      {"diagram", diagram_json(diagram, chain)},
+      {"styles", std::string(assets::styles)},
+      {"dygraphs", std::string(assets::dygraphs)},
+      {"script", std::string(assets::script)},
+      {"records", ""}};
+
+  const std::size_t used =
+      std::min(fill_slots(assets::report_html, slots).size(), max_report_bytes);
+  slots["records"] =
+      trails_json(diagram, chain, std::min(max_report_bytes - used, max_trails_bytes));
+  return fill_slots(assets::report_html, slots);
 }
 
 bool is_html(std::string_view text) { return text.starts_with('<'); }

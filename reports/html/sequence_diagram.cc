@@ -34,7 +34,7 @@ class SequencePainter {
     for (const auto& [node, x] : places_)
       svg += fmt::format(R"(<path class="life" d="M{0} 20V{1}"/>)"
                          R"(<text class="node" x="{0}" y="13">{2}</text>)",
-                         x, height, markup(shortened(node, 13)));
+                         x, height, name_markup(node, 13));
     std::int64_t y = step_height;
     for (const SequenceStep& step : sequence.steps) svg += arrow(step, y += step_height);
     return fmt::format(R"(<figure>{0}<svg viewBox="0 0 {1} {2}" width="{1}">{3}</svg></figure>)",

@@ -137,6 +137,7 @@ PURE = [
     "checkers/messaging",
     "reports",
     "reports/html",
+    "reports/html/details",
     "zookeeper/catalog",
     "zookeeper/protocol",
     "zookeeper/tree",

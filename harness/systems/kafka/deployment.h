@@ -49,6 +49,8 @@ class KafkaDeployment : public Deployment {
   }
   /// Ends the tests after the present one, as if the scenario's time were over.
   void stop_tests() { state_->stopping = true; }
+  /// The names that the history has so far.
+  const checkers::Names& names() const { return state_->recorder.history().names; }
 
  protected:
   explicit KafkaDeployment(std::unique_ptr<RunState> state);

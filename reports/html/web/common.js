@@ -40,8 +40,14 @@ function add(parent, tag, attributes = {}, text = "") {
   return parent.appendChild(element);
 }
 
-// With enough digits to tell apart two times that differ by `precision`.
-function timeText(time, precision = 1e-3) {
+// Exactly as in events.txt, so that a search finds it: the microseconds are cut off, not rounded.
+function timeText(time) {
+  const ns = Math.round(time * 1e9);
+  return tickText(run.end < 0.01 ? time : Math.trunc(ns / 1000) / 1e6, 1e-6);
+}
+
+// For an axis, with enough digits to tell apart two times that differ by `precision`.
+function tickText(time, precision) {
   if (!run.hasClock) return `event ${Math.round(time)}`;
   if (run.end < 0.01) return `${Math.round(time * 1e9)} ns`;
   return `${time.toFixed(clamp(Math.ceil(-Math.log10(precision) - 1e-9), 0, 9))} s`.replace(
@@ -79,7 +85,7 @@ function addBadge(parent, step, x, y) {
   add(badge, "text", {x, y: y + 4}, step.number);
   return explained(badge, step.at, () => [
     `Step ${step.number}`,
-    timeText(step.at, 1e-6),
+    timeText(step.at),
     step.text,
   ]);
 }
@@ -112,9 +118,13 @@ function explainFault(element, fault) {
   const lasting = fault.end > fault.begin ? ` for ${durationText(fault.end - fault.begin)}` : "";
   return explained(element, fault.begin, () => [
     faultName(fault),
-    timeText(fault.begin, 1e-6) + lasting,
+    timeText(fault.begin) + lasting,
     fault.target,
   ]);
+}
+
+function addDescription(parent, lines) {
+  lines.forEach((text, line) => text && add(parent, ["b", "small", "pre"][line], {}, text));
 }
 
 // Shows the tooltip of `item` near a point of the window; without an item, hides it.
@@ -125,9 +135,12 @@ function showTooltip(item, x, y) {
   if (!item) return;
   item.classList.add("current");
   tooltip.replaceChildren();
-  item
-    .describe()
-    .forEach((text, line) => text && add(tooltip, ["b", "small", "pre"][line], {}, text));
+  addDescription(tooltip, item.describe());
+  if (item.thing) {
+    const text = tooltip.querySelector("pre");
+    const more = text?.scrollHeight > text?.clientHeight ? "The text goes on. " : "";
+    add(tooltip, "small", {}, `${more}Click or press Enter to pin it.`);
+  }
   const fitsBelow = y + 20 + tooltip.offsetHeight < innerHeight;
   tooltip.style.left = `${Math.max(0, Math.min(x + 14, innerWidth - tooltip.offsetWidth - 24))}px`;
   tooltip.style.top = `${Math.max(0, fitsBelow ? y + 16 : y - tooltip.offsetHeight - 12)}px`;

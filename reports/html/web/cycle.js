@@ -89,7 +89,8 @@ function drawCycle() {
   if (section.hidden) return;
   byId("sentence")?.remove(); // it has the same proofs in one paragraph
   const columns = add(section, "div");
-  const svg = add(columns, "svg", {role: "img", "aria-label": "The cycle of dependencies"});
+  const frame = newPicture(columns);
+  const svg = add(frame, "svg", {role: "img", "aria-label": "The cycle of dependencies"});
   const rows = run.cycle.map((node, i) =>
     drawTransaction(svg, node, CYCLE.top + i * (CYCLE.box + CYCLE.gap)),
   );

@@ -13,11 +13,13 @@ const typicalTime =
 const kindOfMark = mark =>
   ({election: "elections", isr: "changes of the ISR"})[mark.kind] ?? "other events";
 
+const filterKey = name => name.split(" ")[0].toLowerCase();
+
 // A menu of checkboxes.
 class Filter {
   constructor(name, options, chosen, onChange) {
-    Object.assign(this, {name, options, boxes: []});
-    const id = `filter-${name.split(" ")[0].toLowerCase()}`;
+    Object.assign(this, {name, options, atFirst: chosen, key: filterKey(name), boxes: []});
+    const id = `filter-${this.key}`;
     const menu = add(byId("filters"), "details", {class: "filter", id, name: "filter"});
     menu.hidden = !options.length;
     this.summary = add(menu, "summary");
@@ -28,29 +30,52 @@ class Filter {
     };
     for (const word of ["All", "None"]) {
       add(list, "button", {}, word).onclick = () => {
-        for (const box of this.boxes) box.checked = word === "All";
-        menu.onchange();
+        this.choose(() => word === "All");
+        onChange();
       };
     }
     for (const value of options) {
       const box = add(add(list, "label"), "input", {type: "checkbox", value});
-      box.checked = chosen(value);
       box.after(value);
       this.boxes.push(box);
     }
+    this.choose(chosen);
+  }
+
+  choose(isChosen) {
+    for (const box of this.boxes) box.checked = isChosen(box.value);
     this.read();
   }
 
   read() {
     this.chosen = new Set(this.boxes.filter(box => box.checked).map(box => box.value));
     const count = this.chosen.size;
-    const some =
-      count === 1 ? clipped([...this.chosen][0], 20) : `${count} of ${this.options.length}`;
+    const only = count === 1 ? [...this.chosen][0] : "";
+    const some = only ? shortName(only, 140) : `${count} of ${this.options.length}`;
     this.summary.textContent = `${this.name}: ${count === this.options.length ? "all" : some}`;
+    this.summary.title = only;
   }
 
   has(value) {
     return this.chosen.has(value);
+  }
+
+  // The address has the shorter list: what is chosen, or what is not. One empty name stands for
+  // an empty list.
+  store(fields) {
+    if (this.options.every(value => this.has(value) === this.atFirst(value))) return;
+    const listsChosen = 2 * this.chosen.size <= this.options.length;
+    const listed = this.options.filter(value => this.has(value) === listsChosen);
+    for (const value of listed.length ? listed : [""])
+      fields.append(listsChosen ? this.key : `not-${this.key}`, value);
+  }
+
+  restore(fields) {
+    const [chosen, others] = [this.key, `not-${this.key}`].map(key =>
+      fields.getAll(key).filter(value => value === "" || this.options.includes(value)),
+    );
+    if (chosen.length) this.choose(value => chosen.includes(value));
+    else this.choose(others.length ? value => !others.includes(value) : this.atFirst);
   }
 }
 
@@ -98,19 +123,68 @@ function instantsOfTheTimeline() {
 }
 
 class SpaceTime {
-  constructor() {
+  constructor(onDraw) {
+    this.onDraw = onDraw;
+    this.instant = null;
     this.svg = byId("diagram");
     this.lanes = [...run.lanes].sort((a, b) => a.client - b.client || byName(a.name, b.name));
     this.addFilters();
     this.listenToPointer();
     this.svg.onkeydown = event => this.onKey(event);
-    this.svg.onblur = () => showTooltip(null);
     byId("zoom-in").onclick = () => this.zoom(2);
     byId("zoom-out").onclick = () => this.zoom(0.5);
     byId("show-timeline").onclick = () => this.showTimeline();
     byId("show-all").onclick = () => this.showAll();
+    this.showFirstView();
+  }
+
+  showFirstView() {
     if (steps.length) this.showTimeline();
     else this.showAll();
+  }
+
+  // A view is "all", "timeline", or the instants around which time is drawn to scale.
+  store(fields) {
+    if (this.view[0] !== (steps.length ? "timeline" : "all"))
+      for (const part of this.view) fields.append("view", part);
+    const range = this.range();
+    if (`${range}` !== `${this.firstRange}`) for (const time of range) fields.append("range", time);
+    for (const filter of this.filters) filter.store(fields);
+  }
+
+  restore(fields) {
+    for (const filter of this.filters) filter.restore(fields);
+    const instants = numbersIn(fields, "view").map(at => clamp(at, run.begin, run.end));
+    if (fields.get("view") === "all") this.showAll();
+    else if (fields.get("view") === "timeline") this.showTimeline();
+    else if (instants.length) this.showTimeline(instants);
+    else this.showFirstView();
+
+    const {pieces} = this.scale;
+    const range = rangeIn(fields, "range", pieces[0].begin, pieces.at(-1).end);
+    if (!range) return;
+    this.scale.show(...range);
+    this.zoom(1); // The zoom has a limit.
+  }
+
+  range() {
+    return [0, 1].map(share => timeField(this.scale.timeAt(share)));
+  }
+
+  // Makes the filters show these lanes, and at least one of these subjects.
+  include(lanes = [], subjects = []) {
+    for (const filter of [this.nodes, this.clients])
+      filter.choose(name => filter.has(name) || lanes.includes(name));
+    if (!subjects.some(name => this.subjects.has(name)))
+      this.subjects.choose(name => this.subjects.has(name) || name === subjects[0]);
+  }
+
+  markInstant(at) {
+    this.instant = at;
+    this.drawing.drawInstant(at);
+    for (const key of byId("space-time").querySelectorAll(".key"))
+      key.hidden = !this.svg.querySelector(`.${key.classList[1]}`);
+    address.update();
   }
 
   addFilters() {
@@ -141,6 +215,7 @@ class SpaceTime {
       .filter(name => run[name].items.length)
       .concat(run.marks.items.map(kindOfMark).sort());
     this.kinds = new Filter("Kinds", [...distinct(others), ...kinds], () => true, redraw);
+    this.filters = [this.nodes, this.clients, this.subjects, this.kinds];
   }
 
   // What is about no subject passes the filter of subjects.
@@ -165,19 +240,26 @@ class SpaceTime {
 
   draw() {
     showTooltip(null);
-    const drawing = new Drawing(this.svg, this.scale, this.filtered());
+    const drawing = (this.drawing = new Drawing(this.svg, this.scale, this.filtered()));
     drawing.draw();
-    for (const key of byId("space-time").querySelectorAll(".key"))
-      key.hidden = !this.svg.querySelector(`.${key.classList[1]}`);
+    this.markInstant(this.instant);
     const precision = Math.min((drawing.end - drawing.begin) / 100, 1e-3);
     byId("view-range").textContent =
-      `${timeText(drawing.begin, precision)} to ${timeText(drawing.end, precision)}`;
+      `${tickText(drawing.begin, precision)} to ${tickText(drawing.end, precision)}`;
+    this.onDraw();
   }
 
-  showTimeline(instants = instantsOfTheTimeline()) {
-    const margin = typicalTime * (run.messages.items.length ? 8 + 24 / instants.length : 3);
-    this.scale = TimeScale.around(instants, margin, run.begin, run.end);
+  setScale(scale, view) {
+    Object.assign(this, {scale, view});
+    this.firstRange = this.range();
     this.draw();
+  }
+
+  showTimeline(chosen) {
+    const view = chosen?.map(timeField);
+    const instants = view?.map(Number) ?? instantsOfTheTimeline();
+    const margin = typicalTime * (run.messages.items.length ? 8 + 24 / instants.length : 3);
+    this.setScale(TimeScale.around(instants, margin, run.begin, run.end), view ?? ["timeline"]);
   }
 
   showMoments(instants) {
@@ -186,8 +268,7 @@ class SpaceTime {
   }
 
   showAll() {
-    this.scale = TimeScale.even(run.begin, run.end);
-    this.draw();
+    this.setScale(TimeScale.even(run.begin, run.end), ["all"]);
   }
 
   zoom(factor, share) {
@@ -206,12 +287,13 @@ class SpaceTime {
       const point = new DOMPoint(event.clientX, 0).matrixTransform(svg.getScreenCTM().inverse());
       return (point.x - GUTTER) / (svg.viewBox.baseVal.width - GUTTER);
     };
-    let held = 0;
-    svg.onpointerdown = event => {
-      held = shareOf(event);
-      svg.setPointerCapture(event.pointerId);
-    };
+    // A captured pointer clicks no item, so only a drag captures it.
+    let [held, pressedAt] = [0, null];
+    svg.onpointerdown = event => ([held, pressedAt] = [shareOf(event), event.clientX]);
     svg.onpointermove = event => {
+      if (!(event.buttons & 1)) pressedAt = null;
+      if (pressedAt === null) return;
+      if (Math.abs(event.clientX - pressedAt) > 3) svg.setPointerCapture(event.pointerId);
       if (!svg.hasPointerCapture(event.pointerId)) return;
       this.pan(held - shareOf(event));
       held = shareOf(event);
@@ -229,26 +311,15 @@ class SpaceTime {
 
   onKey(event) {
     const action = {
-      arrowleft: () => this.pan(-0.15),
-      arrowright: () => this.pan(0.15),
+      ArrowLeft: () => this.pan(-0.15),
+      ArrowRight: () => this.pan(0.15),
       "+": () => this.zoom(2),
       "=": () => this.zoom(2),
       "-": () => this.zoom(0.5),
       0: () => this.showTimeline(),
-      n: () => this.visit(1),
-      p: () => this.visit(-1),
-    }[event.key.toLowerCase()];
-    if (!action || event.ctrlKey || event.metaKey || event.altKey) return;
+    }[event.key];
+    if (!action || hasModifier(event)) return;
     event.preventDefault();
     action();
-  }
-
-  // Moves the tooltip through the items in view, in order of time.
-  visit(direction) {
-    const items = [...this.svg.querySelectorAll(".item")].sort((a, b) => a.at - b.at);
-    if (direction < 0) items.reverse();
-    const item = items[(items.indexOf(this.svg.querySelector(".current")) + 1) % items.length];
-    const box = item?.getBoundingClientRect();
-    showTooltip(item, box?.left, box?.bottom);
   }
 }

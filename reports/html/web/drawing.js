@@ -1,4 +1,10 @@
-const GUTTER = 110; // pixels for the names of lanes, and for the axes of plots
+// Pixels for the names of lanes, and for the axes of plots.
+const GUTTER = clamp(
+  Math.ceil(Math.max(...run.lanes.map(lane => textWidth(lane.name, FONTS.lane)))) + 12,
+  110,
+  innerWidth < 860 ? 140 : 180,
+);
+const NARROWEST = 540; // A picture has at least this many pixels. In less room, it scrolls.
 
 const isLate = message => message.arrived - message.sent > 30 * typicalTime;
 
@@ -12,12 +18,9 @@ function isLateCause(message) {
   return isLate(message) && message.tone !== "routine" && steps.some(follows);
 }
 
-// The reader's font may be a wide one: then the name is narrowed to the gutter.
 function addLaneName(parent, name, style, y) {
   const room = GUTTER - 10;
-  const position = {x: room, y: y + 4, lengthAdjust: "spacingAndGlyphs"};
-  const text = add(parent, "text", {class: `lane ${style}`, ...position}, clipped(name, 15));
-  if (text.getComputedTextLength() > room) text.setAttribute("textLength", room);
+  addName(parent, name, {class: `lane ${style}`, x: room, y: y + 4}, room, FONTS.lane);
 }
 
 // One drawing of the space-time diagram. Positions come from time and lane. Labels are placed in
@@ -33,7 +36,7 @@ class Drawing {
       named: [],
       rows: new Map(),
     });
-    this.width = Math.max(svg.parentElement.clientWidth, 700);
+    this.width = Math.max(svg.parentElement.clientWidth, NARROWEST);
     this.labels = new Labels(GUTTER, this.width);
     this.top = steps.length ? 92 : 4;
     this.bottom = this.top + 14;
@@ -73,6 +76,18 @@ class Drawing {
     marks.forEach(mark => mark.kind === "phase" && this.drawPhase(mark));
     this.shown.messages.filter(isLateCause).forEach(message => this.drawLateCause(message));
     pieces.forEach(piece => this.drawTraffic(piece));
+    // They got their labels first, but the pointer must reach them in front of the others.
+    this.middle.append(...this.middle.querySelectorAll(".message.offending"));
+  }
+
+  // The line of the instant that the player shows, or that the reader has chosen.
+  drawInstant(at) {
+    this.cursor?.remove();
+    if (at === null || !this.sees(at)) return;
+    this.cursor = add(this.back, "path", {
+      class: "instant",
+      d: `M${this.x(at)} ${this.top}V${this.bottom}`,
+    });
   }
 
   x(time) {
@@ -90,7 +105,7 @@ class Drawing {
   }
 
   label(text, style, x, heights) {
-    this.labels.beside(this.front, text, style, x, heights);
+    this.labels.beside(this.front, withShortNames(text, 160, FONTS.label), style, x, heights);
   }
 
   drawAxis({gap, begin, end, x, width}) {
@@ -115,7 +130,7 @@ class Drawing {
         class: "grid",
         d: `M${this.x(time)} ${this.top}V${this.bottom + 4}`,
       });
-      if (run.hasClock || time >= 0) write(timeText(time, step), this.x(time), this.bottom + 16);
+      if (run.hasClock || time >= 0) write(tickText(time, step), this.x(time), this.bottom + 16);
     }
   }
 
@@ -152,7 +167,10 @@ class Drawing {
     const box = add(this.frame, "foreignObject", {x: left + 2, y: 0, width: width - 4, height: 70});
     const caption = box.appendChild(document.createElement("div"));
     caption.className = `caption ${step.kind}${step.decisive ? " decisive" : ""}`;
-    add(add(caption, "p"), "b", {}, `${step.number}: `).after(step.text);
+    caption.title = step.text;
+    add(add(caption, "p"), "b", {}, `${step.number}: `).after(
+      withShortNames(step.text, width - 26, FONTS.label),
+    );
     const [foot, knee] = [clamp(x, left + 14, left + width - 14), (70 + this.top) / 2];
     add(this.frame, "path", {
       class: `thread ${step.kind}`,
@@ -205,7 +223,7 @@ class Drawing {
     const d = `M${x} ${y - size}l${size} ${size}l-${size} ${size}l-${size} -${size}z`;
     const shape = add(this.front, "path", {class: `mark ${mark.kind}`, d});
     this.front.prepend(
-      explained(shape, mark.at, () => [mark.lane, timeText(mark.at, 1e-6), mark.text]),
+      explained(shape, mark.at, () => [mark.lane, timeText(mark.at), mark.text]),
     );
     if (!minor) this.label(mark.text, mark.kind, x, [y - 19, y + 28, y - 32]);
     else if (!run.messages.items.length)
@@ -235,11 +253,7 @@ class Drawing {
       class: `operation ${offending ? "offending" : outcome}`,
       ...box,
     });
-    explained(bar, begin, () => [
-      lane,
-      `${timeText(begin, 1e-6)}, took ${durationText(end - begin)}`,
-      text,
-    ]);
+    pinnable(bar, operation);
     if (offending)
       this.label(operation.gist || clipped(text, 52), "offending", x + width, [y + 22, y - 14]);
     else if (width > 50 && !run.messages.items.length)
@@ -292,7 +306,7 @@ class Drawing {
 
   // A message that never arrived ends halfway, in a cross. One that a fault held up is dotted.
   drawMessage(message, labelled) {
-    const {from, to, sent, arrived, kind, gist, tone, text} = message;
+    const {from, to, sent, arrived, kind, gist, tone} = message;
     const lost = arrived === undefined;
     const [x0, y0] = [this.x(sent), this.rows.get(from)];
     const [x1, y1] = lost
@@ -312,12 +326,7 @@ class Drawing {
     add(arrow, "path", {class: "grip", d});
     add(arrow, "path", {class: "shaft", d});
     add(arrow, "path", {d: lost ? "M-3 -3l6 6m0 -6l-6 6" : "M-1 0l-6 -2v4z", transform});
-    const fate = lost ? "never arrived" : `arrived after ${durationText(arrived - sent)}`;
-    explained(arrow, sent, () => [
-      `${kind}: ${from} → ${to}`,
-      `sent at ${timeText(sent, 1e-6)}, ${fate}`,
-      indented(text),
-    ]);
+    pinnable(arrow, message);
     if (!labelled || late || from === to) return;
     const along = Math.min(0.6, 36 / Math.abs(y1 - y0));
     this.label(`${kind} ${gist}`, `minor ${tone}`, x0 + (x1 - x0) * along, [

@@ -1,7 +1,7 @@
 // Draws a consumer group around the causal chain. Each partition has a row for its committed
 // offset, and one for each member that owned it or committed for it. The partitions that the
 // finding is about come first.
-const GROUP = {left: 190, row: 24, bar: 16, partitions: 6, members: 6};
+const GROUP = {row: 24, bar: 16, partitions: 6, members: 6};
 
 const generationText = it => (it.generation < 0 ? "" : `generation ${it.generation}`);
 const inGeneration = it => (it.generation < 0 ? "" : ` in ${generationText(it)}`);
@@ -24,9 +24,9 @@ function untilItsProcessEnds(owner) {
 }
 
 class GroupPanel {
-  constructor(section) {
-    this.axis = new TimelineAxis(GROUP.left);
-    this.labels = new Labels(GROUP.left, TimelineAxis.WIDTH);
+  constructor(frame) {
+    this.axis = new TimelineAxis(frame, clamp(frame.clientWidth / 4, 190, 280));
+    this.labels = new Labels(this.axis.left, this.axis.width);
     this.offsets = run.group.offsets.items;
     // An offending rebalance also gives partitions that have no part in the finding.
     const blamed = this.offsets.filter(it => it.offending).map(it => it.partition);
@@ -38,7 +38,7 @@ class GroupPanel {
         offending: it.offending && (!blamed.length || blamed.includes(it.partition)),
       }));
     this.members = distinct([...this.owners, ...this.offsets].map(it => it.member)).sort(byName);
-    this.svg = add(section, "svg", {
+    this.svg = add(frame, "svg", {
       role: "img",
       "aria-label": `Owners and committed offsets of group ${run.group.name}`,
     });
@@ -71,7 +71,7 @@ class GroupPanel {
     const members = distinct(seen.map(it => it.member))
       .slice(0, GROUP.members)
       .sort(byName);
-    add(this.svg, "path", {class: "border", d: `M0 ${this.y}H${TimelineAxis.WIDTH}`});
+    add(this.svg, "path", {class: "border", d: `M0 ${this.y}H${this.axis.width}`});
     const changes = offsets
       .filter(it => !it.fetched && it.outcome === "ok")
       .filter((it, i, commits) => it.offset !== commits[i - 1]?.offset);
@@ -79,11 +79,11 @@ class GroupPanel {
       (it, i) => it.offset < changes[i - 1]?.offset && this.axis.sees(it.at),
     );
     this.y += rewinds.length ? 20 : 6;
-    add(this.svg, "text", {class: "name", y: this.y + 11}, clipped(partition, 17));
+    addName(this.svg, partition, {class: "name", y: this.y + 11}, this.axis.left - 70, FONTS.name);
     add(
       this.svg,
       "text",
-      {class: "minor", x: GROUP.left - 8, y: this.y + 11, "text-anchor": "end"},
+      {class: "minor", x: this.axis.left - 8, y: this.y + 11, "text-anchor": "end"},
       "committed",
     );
     this.drawCommitted(changes, rewinds);
@@ -148,7 +148,7 @@ class GroupPanel {
 
   drawMember(member, owners, offsets) {
     const {svg, axis, labels, y} = this;
-    add(svg, "text", {x: GROUP.left - 8, y: y + 11, "text-anchor": "end"}, clipped(member, 26));
+    addName(svg, member, {x: axis.left - 8, y: y + 11, "text-anchor": "end"}, axis.left - 20);
     const bars = owners.map(it => {
       const box = axis.span(it, y, GROUP.bar);
       const fill = epochColour(this.members.indexOf(member));
@@ -188,7 +188,7 @@ class GroupPanel {
       ...offsets.filter(it => it.offending).map(it => [it.at, describeOffset(it)]),
       ...owners
         .filter(it => it.offending)
-        .map(it => [it.begin, `is given ${it.partition}${inGeneration(it)}`]),
+        .map(it => [it.begin, `is given it${inGeneration(it)}`]),
     ];
     for (const [at, text] of captions)
       labels.beside(svg, text, "offending", axis.x(at), [y + GROUP.bar + 15]);
@@ -211,7 +211,7 @@ class GroupPanel {
 
   explainOffset(element, it) {
     const text = `${it.member} ${describeOffset(it)} (op ${it.operation})`;
-    return explained(element, it.at, () => [it.partition, timeText(it.at, 1e-6), text]);
+    return explained(element, it.at, () => [it.partition, timeText(it.at), text]);
   }
 }
 
@@ -221,7 +221,7 @@ function drawGroup() {
   if (section.hidden) return;
   section.querySelector("h2").textContent =
     `Who owned which partition in group ${run.group.name}, and what was committed`;
-  const remark = new GroupPanel(section).draw();
+  const remark = new GroupPanel(newPicture(section)).draw();
   addLegend(
     section,
     {

@@ -8,6 +8,8 @@ const FONTS = {
   plain: {size: 11, weight: 400},
   minor: {size: 10, weight: 400},
   label: {size: 12, weight: 600},
+  name: {size: 11, weight: 600},
+  lane: {size: 12.5, weight: 600},
 };
 
 function textWidth(text, {size, weight} = FONTS.plain, family = FONT_FAMILY) {

@@ -7,11 +7,12 @@ function drawLifetimes() {
   const all = run.lifetimes.items;
   byId("lifetimes").hidden = !all.length;
   if (!all.length) return;
-  const axis = new TimelineAxis(LIFETIMES.left);
+  const frame = newPicture(byId("lifetimes"));
+  const axis = new TimelineAxis(frame, Math.min(LIFETIMES.left, frame.clientWidth / 3));
   const last = run.instants.at(-1);
   const distance = it =>
     it.offending ? -1 : Math.min(Math.abs(it.begin - last), Math.abs(it.end - last));
-  const svg = add(byId("lifetimes"), "svg", {role: "img"});
+  const svg = add(frame, "svg", {role: "img"});
   const groups = distinct(all.map(it => it.group)).sort();
   byId("lifetimes").querySelector("h2").textContent = groups
     .join(" and ")
@@ -27,7 +28,7 @@ function drawLifetimes() {
     add(svg, "text", {class: "name", y: (y += LIFETIMES.row)}, group + more);
     for (const it of shown.sort((a, b) => a.begin - b.begin)) {
       const row = add(svg, "g", {class: it.offending ? "offending" : "event"});
-      add(row, "text", {x: 12, y: (y += LIFETIMES.row)}, clipped(it.name, 48));
+      add(row, "text", {x: 12, y: (y += LIFETIMES.row)}, shortName(it.name, axis.left - 18));
       add(row, "rect", {class: "band", ...axis.span(it, y - 10, 12)});
       explained(row, it.begin, () => [
         it.name,

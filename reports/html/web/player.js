@@ -2,12 +2,19 @@
 const SLIDER_STEPS = 10000;
 
 class Player {
-  constructor() {
+  // `onShow` is called with each instant that the player shows.
+  constructor(onShow) {
+    this.onShow = onShow;
     this.section = byId("player");
     this.isShown = run.hasClock && run.lanes.some(lane => lane.switches.length);
     this.section.hidden = !this.isShown;
     if (!this.isShown) return;
 
+    // The log of the finding stays first, and Kafka's own logs come last.
+    const isInternal = log => log.quorum || log.name.startsWith("__");
+    const others = run.logs.splice(1);
+    others.sort((a, b) => isInternal(a) - isInternal(b) || byName(a.name, b.name));
+    run.logs.push(...others);
     this.events = eventsOfTheRun();
     // Halfway, a message is clear of both nodes.
     this.flights = run.messages.items
@@ -25,7 +32,10 @@ class Player {
     byId("player-play").onclick = () => this.toggle();
     byId("player-back").onclick = event => this.step(-1, event.shiftKey);
     byId("player-on").onclick = event => this.step(1, event.shiftKey);
-    this.section.onkeydown = event => this.onKey(event);
+    listenForTime(byId("player-go"), at => this.reveal(at));
+    this.wasClicked = false; // Whether the pointer, and not the Tab key, has last moved the focus.
+    addEventListener("pointerdown", () => (this.wasClicked = true));
+    addEventListener("keydown", event => this.onKey(event));
     this.show(steps[0]?.at ?? Math.max(run.begin, 0));
   }
 
@@ -61,19 +71,21 @@ class Player {
   }
 
   show(at) {
-    this.now = clamp(at, run.begin, run.end);
+    this.now = clamp(Number(timeField(at)), run.begin, run.end);
     const logs = run.logs.map(log => logAt(log, this.now));
     const messages = messagesAt(this.now);
     this.nodes.draw(this.now, logs, messages ?? []);
-    this.logs.draw(this.now, logs);
+    this.logs.draw(logs);
 
-    const time = timeText(this.now, 1e-6);
+    const time = timeText(this.now);
     this.slider.value = (SLIDER_STEPS * (this.now - run.begin)) / (run.end - run.begin || 1);
     this.slider.ariaValueText = byId("player-clock").textContent = time;
-    byId("player-flight").textContent = messages
-      ? `${messages.length} message${messages.length === 1 ? "" : "s"} in flight`
+    const flight = messages
+      ? `${messages.length} message${messages.length === 1 ? " is" : "s are"} in flight.`
       : "The report keeps no messages of this time.";
+    byId("player-flight").textContent = flight + this.nodes.remark;
     this.describe();
+    this.onShow(this.now);
   }
 
   // Names the latest event, and marks the chain's latest step.
@@ -101,9 +113,10 @@ class Player {
     this.show(at);
   }
 
-  // For the chain, which is outside the player.
-  reveal(at) {
+  // Also gives the player the keys, and opens the log of this name.
+  reveal(at, log) {
     this.jump(at);
+    this.logs.reveal(log);
     this.slider.focus({preventScroll: true});
     this.section.scrollIntoView({block: "nearest"});
   }
@@ -138,7 +151,18 @@ class Player {
     byId("player-play").textContent = "Play";
   }
 
+  // After a click, the player takes its keys while it is in view. A control that the Tab key has
+  // reached keeps those for which it has a use.
+  takes({key, target}) {
+    if (target.matches("input[type=text], input[type=search]")) return false;
+    const {top, bottom} = this.section.getBoundingClientRect();
+    if (this.wasClicked && top < innerHeight && bottom > 0) return true;
+    const keepers = key === " " ? "button, select, summary" : "select";
+    return this.section.contains(target) && !target.matches(keepers);
+  }
+
   onKey(event) {
+    if (event.key === "Tab") this.wasClicked = false;
     const action = {
       " ": () => this.toggle(),
       ArrowLeft: () => this.step(-1, event.shiftKey),
@@ -146,10 +170,10 @@ class Player {
       Home: () => this.jump(run.begin),
       End: () => this.jump(run.end),
     }[event.key];
-    // These elements have their own use for the key.
-    const isTaken = event.target.matches(event.key === " " ? "button, select, summary" : "select");
-    if (!action || isTaken || event.ctrlKey || event.metaKey || event.altKey) return;
+    if (!action || event.defaultPrevented || hasModifier(event) || !this.takes(event)) return;
     event.preventDefault();
+    // Otherwise, the release of Space would press a focused button.
+    if (event.target.matches("button, summary, input")) this.slider.focus({preventScroll: true});
     action();
   }
 }

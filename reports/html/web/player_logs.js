@@ -10,17 +10,30 @@ class LogsView {
       panel.classList.toggle("bare", !Object.keys(log.replicas).length);
       const summary = add(panel, "summary");
       add(summary, "b", {}, log.name);
-      return {title: add(summary, "span"), svg: add(panel, "svg", {role: "img"})};
+      panel.ontoggle = () => this.draw(this.logs);
+      const svg = add(panel, "svg", {role: "img", "aria-label": `The replicas of ${log.name}`});
+      return {panel, title: add(summary, "span"), svg};
     });
     if (run.logs.length && run.logs.every(log => !Object.keys(log.replicas).length))
       byId("player-log-keys").textContent =
         "A client has observed the leaders. The replicas' logs cannot be seen from outside.";
   }
 
-  draw(now, logs) {
+  // Opens the log of this name, if there is one, and scrolls the list to it.
+  reveal(name) {
+    const panel = this.panels.find(it => it.panel.dataset.log === name)?.panel;
+    if (!panel) return;
+    panel.open = true;
+    this.draw(this.logs);
+    panel.parentElement.scrollTop = panel.offsetTop;
+  }
+
+  draw(logs) {
+    this.logs = logs;
     logs.forEach((log, i) => {
-      const {title, svg} = this.panels[i];
+      const {panel, title, svg} = this.panels[i];
       title.textContent = leadershipText(log, log.decided);
+      if (!panel.open) return;
       svg.replaceChildren();
       svg.setAttribute(
         "viewBox",
@@ -47,7 +60,7 @@ class LogsView {
     const row = add(svg, "g", {class: `replica ${role}`, "data-node": node});
     const isOut = !log.quorum && !log.decided.isr.includes(node);
     const standing = role === "follower" && isOut ? "not in ISR" : role;
-    add(row, "text", {class: "name", y: y + 11}, clipped(node, 15));
+    add(row, "text", {class: "name", y: y + 11}, shortName(node, LOG_VIEW.left - 66, FONTS.name));
     add(row, "text", {class: "minor standing", x: LOG_VIEW.left - 5, y: y + 11}, standing);
 
     const box = (from, until, more) =>
@@ -75,7 +88,7 @@ class LogsView {
     add(row, "text", {class: "minor numbers", x: LOG_VIEW.right + 8, y: y + 11}, numbers);
     explained(row, replica.at, () => [
       `${node}: ${standing}`,
-      `${isExact ? "since" : "as of"} ${timeText(replica.at, 1e-6)}`,
+      `${isExact ? "since" : "as of"} ${timeText(replica.at)}`,
       `log start ${start}, log end ${end}, synced below ${durable}\n` +
         `${log.quorum ? "committed below" : "high watermark"} ${watermark}`,
     ]);

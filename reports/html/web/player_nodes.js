@@ -2,25 +2,35 @@
 // its left. A link to a client is drawn only while it is cut or carries a message.
 const STAGE = {width: 600, height: 360, clientX: 62, ringX: 372, ringWidth: 160, clients: 12};
 
+// Returns how far right and down a server stands, each from -1 to 1. In a large ring, equal angles
+// would crowd the top and the bottom. So it has rows, with a server on each side.
+function placeInRing(i, count) {
+  if (count === 1) return [0, 0];
+  const angle = (2 * Math.PI * i) / count;
+  if (count <= 6) return [Math.cos(angle), Math.sin(angle)];
+  const rows = Math.ceil(count / 2);
+  const down = (2 * (i < rows ? i : 2 * rows - 1 - i)) / (rows - 1) - 1;
+  return [(i < rows ? 1 : -1) * Math.sqrt(1 - 0.78 * down * down), down];
+}
+
 class NodesView {
   constructor(svg) {
     this.svg = svg;
     const lanes = run.lanes.filter(lane => !lane.observer).sort((a, b) => byName(a.name, b.name));
     const servers = lanes.filter(lane => !lane.client);
     const named = steps.map(step => step.node);
-    const clients = lanes
-      .filter(lane => lane.client && lane.name !== "setup")
+    const all = lanes.filter(lane => lane.client && lane.name !== "setup");
+    const clients = all
       .sort((a, b) => named.includes(b.name) - named.includes(a.name))
       .slice(0, STAGE.clients);
-    this.height = Math.max(STAGE.height, 50 * servers.length);
+    this.remark =
+      all.length > clients.length ? ` ${clients.length} of ${all.length} clients are shown.` : "";
+    this.height = Math.max(STAGE.height, 66 * Math.ceil(servers.length / 2));
     this.places = new Map();
-
-    // The ring leaves its left side open, because the links of the clients arrive there.
     servers.forEach((lane, i) => {
-      const angle = (2 * Math.PI * i) / servers.length;
-      const isAlone = servers.length === 1;
-      const x = STAGE.ringX + (isAlone ? 0 : STAGE.ringWidth * Math.cos(angle));
-      const y = this.height / 2 + (this.height / 2 - 34) * Math.sin(angle);
+      const [right, down] = placeInRing(i, servers.length);
+      const x = STAGE.ringX + STAGE.ringWidth * right;
+      const y = this.height / 2 + (this.height / 2 - 34) * down;
       this.places.set(lane.name, {lane, x, y, width: 124, height: 44});
     });
     clients.forEach((lane, i) => {
@@ -97,10 +107,16 @@ class NodesView {
     const group = add(this.svg, "g", {class: style, "data-node": name});
     add(group, "rect", {x: x - width / 2, y: y - height / 2, width, height, rx: 7});
 
-    const short = leads.length > 22 && led.length > 1 ? `leads ${led.length} logs` : leads;
-    const note = lane.client ? "" : condition || short;
-    add(group, "text", {class: "name", x, y: y + (note ? -3 : 4)}, clipped(name, 18));
-    if (note) add(group, "text", {class: "minor", x, y: y + 12}, clipped(note, 24));
+    const room = width - 10;
+    const what =
+      led.length > 1
+        ? `${led.length} logs`
+        : shortName(names[0] ?? "", room - textWidth("leads ", FONTS.minor), FONTS.minor);
+    const short = fitting([leads], room, FONTS.minor) ?? `leads ${what}`;
+    const note = lane.client ? "" : clipped(condition, 19) || short;
+    const title = shortName(name, room, FONTS.name);
+    add(group, "text", {class: "name", x, y: y + (note ? -3 : 4)}, title);
+    if (note) add(group, "text", {class: "minor", x, y: y + 12}, note);
     const text = [condition || "running", leads].filter(Boolean).join("; ");
     explained(group, now, () => [name, "", text]);
     return `${name}: ${text}`;
@@ -108,7 +124,7 @@ class NodesView {
 
   // A message that a cut holds back stays in front of it.
   drawMessage(message, now, isHeld, labels) {
-    const {from, to, sent, arrived, kind, gist, text, tone} = message;
+    const {from, to, sent, arrived, kind, tone} = message;
     const [a, b] = [this.places.get(from), this.places.get(to)];
     const isLost = arrived === undefined;
     const share = isLost ? (now - sent) / LOST_MESSAGE_SHOWN / 2 : (now - sent) / (arrived - sent);
@@ -119,8 +135,7 @@ class NodesView {
       d: "M6 0L-6 -5L-3 0L-6 5Z",
       transform: `translate(${x} ${y}) rotate(${angle})`,
     });
-    const fate = isLost ? "never arrives" : `arrives after ${durationText(arrived - sent)}`;
-    explained(dart, sent, () => [`${kind} ${gist}`, `${from} → ${to}, ${fate}`, text]);
+    pinnable(dart, message);
     if (!labels.centred(this.svg, kind, "minor", x, y - 9))
       labels.beside(this.svg, kind, "minor", x + 4, [y + 4, y + 10]);
   }

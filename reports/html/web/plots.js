@@ -36,6 +36,7 @@ class Plots {
   constructor(showMoments) {
     this.showMoments = showMoments;
     this.box = byId("plots");
+    this.box.onkeydown = event => this.onKey(event);
     this.whole = [run.begin, run.end + Math.max(run.end - run.begin, 1e-8) / 80];
     // A short run may have a long, quiet end.
     const load = run.plots.find(plot => /Throughput|Traffic/.test(plot.title));
@@ -47,6 +48,7 @@ class Plots {
         run.begin + 1.3 * (Math.max(busy, ...run.instants) - run.begin) + 0.1,
       ),
     ];
+    this.firstRange = this.range;
     // A plot that is zero throughout says nothing.
     const plots = [
       ...probabilityPlots(),
@@ -123,7 +125,7 @@ class Plots {
 
   static ticks(begin, end, pixels) {
     const {step, times} = roundTimes(begin, end, pixels / 70);
-    return times.map(time => ({v: time, label: timeText(time, step)}));
+    return times.map(time => ({v: time, label: tickText(time, step)}));
   }
 
   static drawFaultsBehind(canvas, area, graph) {
@@ -142,6 +144,38 @@ class Plots {
     this.range = range;
     for (const graph of this.graphs) graph.updateOptions({dateWindow: range});
     this.drawStrips();
+    address.update();
+  }
+
+  store(fields) {
+    if (this.range === this.firstRange) return;
+    for (const time of this.range) fields.append("plots", timeField(time));
+  }
+
+  restore(fields) {
+    this.show(rangeIn(fields, "plots", ...this.whole) ?? this.firstRange);
+  }
+
+  // The keyboard's way to zoom and pan: `share` is a part of the range.
+  move(factor, share) {
+    const [[begin, end], [low, high]] = [this.range, this.whole];
+    const size = clamp((end - begin) / factor, (high - low) / 1e6, high - low);
+    const from = clamp((begin + end - size) / 2 + share * size, low, high - size);
+    this.show([from, from + size]);
+  }
+
+  onKey(event) {
+    const action = {
+      ArrowLeft: () => this.move(1, -0.15),
+      ArrowRight: () => this.move(1, 0.15),
+      "+": () => this.move(2, 0),
+      "=": () => this.move(2, 0),
+      "-": () => this.move(0.5, 0),
+      0: () => this.show(this.whole),
+    }[event.key];
+    if (!action || hasModifier(event)) return;
+    event.preventDefault();
+    action();
   }
 
   resize() {
@@ -196,7 +230,10 @@ class Plots {
       const names =
         fault.begin < ends.get(row)
           ? []
-          : [lanes.join(", "), ...(lanes.length > 1 ? [`${lanes.length} nodes`] : [])];
+          : [
+              lanes.join(", "),
+              lanes.length > 1 ? `${lanes.length} nodes` : shortName(lanes[0] ?? "", 100),
+            ];
       ends.set(row, Math.max(fault.end, ends.get(row) ?? -Infinity));
       const bar = this.addBar(
         this.faults,
@@ -238,7 +275,7 @@ class Plots {
           ]),
         );
       const text = `leader: ${leader || "none"}${run.log.quorum ? "" : `\nISR: ${isr.join(", ")}`}`;
-      for (const bar of bars) explained(bar, at, () => [title, `from ${timeText(at, 1e-6)}`, text]);
+      for (const bar of bars) explained(bar, at, () => [title, `from ${timeText(at)}`, text]);
     });
   }
 }

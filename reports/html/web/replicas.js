@@ -50,10 +50,10 @@ function drawReplica(svg, labels, replica, snapshot, x, y) {
     add(row, "rect", {x: x(from), y, width: x(until) - x(from), height: 18, ...more});
   explained(row, snapshot.at, () => [
     `${node}: ${standing}`,
-    timeText(snapshot.at, 1e-6),
+    timeText(snapshot.at),
     replicaText(replica),
   ]);
-  add(row, "text", {class: "name", y: y + 8}, node);
+  add(row, "text", {class: "name", y: y + 8}, shortName(node, PANEL.left - 6, FONTS.name));
   add(row, "text", {class: "minor", y: y + 20}, standing);
   epochs.forEach(({epoch, start: first}, i) => {
     const [from, until] = [Math.max(first, start), Math.min(epochs[i + 1]?.start ?? end, end)];
@@ -94,7 +94,7 @@ function drawSnapshot(snapshot, x, isLast) {
     : operation?.gist || operation?.text;
   const told = snapshot.steps.find(step => losers.includes(step.node)) ?? snapshot.steps.at(-1);
   add(caption, "time", {}, timeText((told ?? snapshot).at));
-  caption.append(clipped(told?.text ?? (isLast ? "what survived" : otherwise) ?? "", 110));
+  caption.append(clipped(told?.text ?? (isLast ? "what survived" : otherwise) ?? "", 300));
   const height = PANEL.top + PANEL.row * snapshot.replicas.length;
   const svg = add(figure, "svg", {viewBox: `0 0 ${PANEL.width} ${height + 8}`, role: "img"});
   svg.ariaLabel = snapshot.replicas

@@ -2,15 +2,16 @@
 // length is divided in proportion to time, and half equally among the stretches between the
 // decisive instants, so that steps which are a millisecond apart can be told apart.
 class TimelineAxis {
-  static WIDTH = 1200;
   static TOP = 36; // the badges of the steps stand above it
 
-  constructor(left) {
+  // The axis fills `frame`, but for `left` pixels. Each step needs room for its badge.
+  constructor(frame, left) {
+    this.width = Math.max(frame.clientWidth, NARROWEST, left + 25 * steps.length + 12);
     const [first, last] = [run.instants[0], run.instants.at(-1)];
     const margin = Math.max((last - first) / 8, run.hasClock ? 0.02 : 1);
     Object.assign(this, {
       left,
-      right: TimelineAxis.WIDTH - 12,
+      right: this.width - 12,
       from: first - margin,
       until: last + margin,
     });
@@ -53,9 +54,10 @@ class TimelineAxis {
       });
       addBadge(svg, step, positions[i], 15);
     });
-    const labels = new Labels(0, TimelineAxis.WIDTH);
+    const labels = new Labels(0, this.width);
     for (const at of [...run.instants].reverse())
       labels.centred(svg, timeText(at), "minor", this.x(at), bottom + 13);
-    svg.setAttribute("viewBox", `0 0 ${TimelineAxis.WIDTH} ${bottom + 18}`);
+    svg.setAttribute("viewBox", `0 0 ${this.width} ${bottom + 18}`);
+    svg.style.minWidth = `${this.width}px`;
   }
 }

@@ -46,7 +46,7 @@ function batchesToShow() {
 }
 
 class TransactionPanel {
-  constructor(section, batches) {
+  constructor(frame, batches) {
     this.batches = batches;
     this.borders = distinct(this.batches.flatMap(batch => [batch.first, batch.last + 1])).sort(
       (a, b) => a - b,
@@ -58,7 +58,7 @@ class TransactionPanel {
       (_, i) => (size += i && (isShown(this.borders[i - 1]) ? 1 : 0.3)),
     );
     this.unit = Math.min((TRANSACTIONS.right - TRANSACTIONS.left - 40) / size, 130);
-    this.svg = add(section, "svg", {
+    this.svg = add(frame, "svg", {
       role: "img",
       "aria-label": `Transactions in ${run.transactions.partition}`,
     });
@@ -134,7 +134,8 @@ class TransactionPanel {
       };
       write([offsetRange(batch.first, batch.last + 1), `${batch.first}…`], "", 0);
       const sender = this.senderOf(batch);
-      write(batch.sender ? [`${sender}, op ${batch.operation}`, sender] : [sender], "", 1);
+      const texts = batch.sender ? [`${sender}, op ${batch.operation}`, sender] : [sender];
+      write([...texts, this.senderOf(batch, width - 4)], "", 1);
       const deceived =
         batch.marker && batch.outcome === (batch.marker.kind === "commit" ? "fail" : "ok");
       if (batch.outcome) write([outcomeText(batch), "unknown"], deceived ? "deceived" : "", 2);
@@ -142,12 +143,14 @@ class TransactionPanel {
   }
 
   // A marker is written for a producer, whose name its batches tell.
-  senderOf(batch) {
+  senderOf(batch, width = Infinity) {
     if (!batch.producer) return "";
     const named =
       batch.sender ??
       run.transactions.batches.find(it => it.producer === batch.producer && it.sender)?.sender;
-    return `${isMarker(batch) ? "for " : ""}${named ?? `producer …${batch.producer.slice(-4)}`}`;
+    const prefix = isMarker(batch) ? "for " : "";
+    if (!named) return `${prefix}producer …${batch.producer.slice(-4)}`;
+    return prefix + shortName(named, width - textWidth(prefix, FONTS.minor), FONTS.minor);
   }
 
   // Returns: the height of the row.
@@ -205,11 +208,13 @@ class TransactionPanel {
       : [standing === "plain" ? "no transaction" : standing];
     const name = fitting(names, box.width - 6);
     if (name) add(cell, "text", {class: "inside", x: box.x + box.width / 2, y: y + 15}, name);
-    const producer = batch.producer && `producer id ${batch.producer}, epoch ${batch.epoch}`;
+    const producer =
+      batch.producer &&
+      `${this.senderOf(batch)}\nproducer id ${batch.producer}, epoch ${batch.epoch}`;
     const title = `${offsetRange(batch.first, batch.last + 1)}: ${names[0]}`;
     explained(cell, batch.appended, () => [
       title,
-      `appended at ${timeText(batch.appended, 1e-6)}`,
+      `appended at ${timeText(batch.appended)}`,
       producer,
     ]);
   }
@@ -237,7 +242,8 @@ class TransactionPanel {
     const {offset} = run.transactions;
     const named = shown.find(range => range.last >= offset) ?? shown.at(-1);
     const skips = named && !shown.some(range => range.first <= offset && offset <= range.last);
-    const text = `read by ${reader}${skips ? `, which did not get offset ${offset}` : ""}`;
+    const who = shortName(reader, 200);
+    const text = `read by ${who}${skips ? `, which did not get offset ${offset}` : ""}`;
     if (named)
       this.labels.beside(this.svg, text, "minor reader", this.x(named.first) - 3, [y + 13]);
   }
@@ -250,7 +256,7 @@ function drawTransactions() {
   if (section.hidden) return;
   section.querySelector("h2").textContent =
     `Transactions in ${run.transactions.partition}, as its leader had them at each step`;
-  new TransactionPanel(section, batches).draw();
+  new TransactionPanel(newPicture(section), batches).draw();
   addLegend(
     section,
     {blamed: "the batch that the finding is about", read: "returned by the offending read"},

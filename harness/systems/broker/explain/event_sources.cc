@@ -157,7 +157,9 @@ reports::Decoder KafkaExplainer::add_event_sources(RunOptions& options,
   options.on_probe = [sources](Duration, const Probe& probe, const std::string& node) {
     sources->reached(probe, node);
   };
-  return kafka_decoder(sources->topics());
+  // A report shows these messages only for a real run, which cannot be made again.
+  static const checkers::Names numbers;
+  return kafka_decoder(sources->topics(), sampled.real ? &numbers : nullptr);
 }
 
 }  // namespace faultline::harness

@@ -7,6 +7,7 @@
 
 #include "broker/protocol/any_message.h"
 #include "broker/protocol/frame.h"
+#include "harness/systems/broker/explain/record_text.h"
 #include "harness/systems/quorum/quorum_content.h"
 #include "quorum/auth/authenticator.h"
 #include "quorum/wire/frame.h"
@@ -32,19 +33,76 @@ std::vector<std::pair<std::string_view, std::string_view>> printed_fields(std::s
   return fields;
 }
 
+// Follows the fields of a message in their order, and knows which partition they are about.
+class PartitionCursor {
+ public:
+  explicit PartitionCursor(const TopicNames& topics) : topics_(topics) {}
+
+  /// Returns whether the field names a partition.
+  bool take(std::string_view key, std::string_view value) {
+    if (is_any(key, {"name", "topic", "topic_name"})) topic_ = value;
+    if (key == "topic_id" && topics_.contains(value)) topic_ = topics_.find(value)->second;
+    if (!is_any(key, {"index", "partition", "partition_index"})) return false;
+    partition_ = fmt::format("{}-{}", topic_, value);
+    return true;
+  }
+  const std::string& partition() const { return partition_; }
+
+ private:
+  const TopicNames& topics_;
+  std::string topic_;
+  std::string partition_;
+};
+
+// Lists the batches of a message, whose printed form has only their size.
+struct BatchLister {
+  void visit(std::string_view key, const codec::WireType& type, const void* value) {
+    const auto* bytes = static_cast<const std::byte*>(value);
+    switch (type.kind) {
+      case codec::WireKind::records:
+        lines += batches_text(*static_cast<const codec::Records*>(value), cursor.partition(),
+                              is_response, names);
+        break;
+      case codec::WireKind::structure:
+        for (const codec::Field& field : type.fields) {
+          if (field.exists(version)) visit(field.name, *field.type, bytes + field.offset);
+        }
+        break;
+      case codec::WireKind::array:
+      case codec::WireKind::optional: {
+        const auto [first, count] = type.elements(value);
+        for (std::size_t i = 0; i < count; ++i)
+          visit(key, *type.element, static_cast<const std::byte*>(first) + i * type.element->size);
+        break;
+      }
+      case codec::WireKind::string:
+        cursor.take(key, *static_cast<const std::string*>(value));
+        break;
+      default: {
+        std::string printed;
+        codec::print_value(printed, type, value, version);
+        cursor.take(key, printed);
+      }
+    }
+  }
+
+  const checkers::Names& names;
+  protocol::Version version;
+  bool is_response;
+  PartitionCursor cursor;
+  std::string lines{};
+};
+
 /// Summarises a printed message by extracting its partitions, offsets and first error from `text`.
-Content kafka_content(std::string_view api, std::string text, const TopicNames& topics) {
+Content kafka_content(std::string_view api, std::string_view text, const TopicNames& topics) {
   Content content{
       .kind = std::string(api),
       .routine = is_any(api, {"Fetch", "BrokerHeartbeat", "Heartbeat", "ApiVersions", "Metadata"})};
 
-  std::string_view topic;
+  PartitionCursor cursor(topics);
   std::vector<std::string> gists;
   for (const auto& [key, value] : printed_fields(text)) {
-    if (is_any(key, {"name", "topic", "topic_name"})) topic = value;
-    if (key == "topic_id" && topics.contains(value)) topic = topics.find(value)->second;
-    if (is_any(key, {"index", "partition", "partition_index"}))
-      content.subjects.push_back(fmt::format("{}-{}", topic, value));
+    if (cursor.take(key, value)) content.subjects.push_back(cursor.partition());
     if (key == "base_offset") gists.push_back(fmt::format("ok at {}", value));
     if (key == "fetch_offset") gists.push_back(fmt::format("from {}", value));
     if (key == "high_watermark") gists.push_back(fmt::format("HW {}", value));
@@ -53,22 +111,34 @@ Content kafka_content(std::string_view api, std::string text, const TopicNames& 
       content.gist = value;
   }
   if (!content.error && gists.size() == 1) content.gist = gists.front();
-  content.text = std::move(text);
   return content;
 }
 
-std::string printed_body(const protocol::AnyMessage& kind, const protocol::RequestHeader& header,
-                         codec::Reader& reader) {
+Content body_content(const protocol::RequestHeader& header, codec::Reader& reader, bool is_response,
+                     const TopicNames& topics, const checkers::Names* names) {
+  const protocol::AnyMessage& kind =
+      is_response ? protocol::response_of(header.api_key) : protocol::request_of(header.api_key);
   const Result<protocol::AnyMessage::Object> message = kind.decode(reader, header.api_version);
-  const std::string text =
+  const std::string fields =
       message ? kind.print(*message, header.api_version) : to_string(message.error());
-  return fmt::format("version {}, correlation id {}\n{}", header.api_version, header.correlation_id,
-                     text);
+  Content content = kafka_content(to_string(header.api_key), fields, topics);
+
+  std::string batches;
+  if (message && names != nullptr && !content.routine) {
+    BatchLister lister{*names, header.api_version, is_response, PartitionCursor(topics)};
+    lister.visit("", kind.type, message->get());
+    batches = std::move(lister.lines);
+  }
+  content.text =
+      fmt::format("{}, version {}, correlation id {}\n{}{}", is_response ? "response" : "request",
+                  header.api_version, header.correlation_id, batches, fields);
+  return content;
 }
 
 class KafkaDecoder {
  public:
-  explicit KafkaDecoder(const TopicNames& topics) : topics_(topics) {}
+  KafkaDecoder(const TopicNames& topics, const checkers::Names* names)
+      : topics_(topics), names_(names) {}
 
   std::optional<reports::Decoded> operator()(const sim::Flow& flow, Bytes pending) {
     constexpr std::size_t length_bytes = 4;
@@ -107,9 +177,7 @@ class KafkaDecoder {
       return Content{.kind = "ApiVersions",
                      .text = "request, in a version that the broker does not know",
                      .routine = true};
-    return kafka_content(
-        to_string(header.api_key),
-        "request, " + printed_body(protocol::request_of(header.api_key), header, reader), topics_);
+    return body_content(header, reader, false, topics_, names_);
   }
 
   Result<Content> response(const Slice& frame) {
@@ -120,15 +188,13 @@ class KafkaDecoder {
     const protocol::RequestHeader& header = asked.mapped();
     codec::Reader reader(frame);
     TRY(protocol::decode_response_header(reader, header.api_key, header.api_version));
-    Content content = kafka_content(
-        to_string(header.api_key),
-        "response, " + printed_body(protocol::response_of(header.api_key), header, reader),
-        topics_);
+    Content content = body_content(header, reader, true, topics_, names_);
     if (content.gist.empty()) content.gist = "ok";
     return content;
   }
 
   const TopicNames& topics_;
+  const checkers::Names* names_;
   int handshake_left_ = 0;  // The number of handshake frames still to come.
   // The requests that have no response yet, keyed by correlation id.
   std::map<std::int32_t, protocol::RequestHeader> requests_;
@@ -136,6 +202,8 @@ class KafkaDecoder {
 
 }  // namespace
 
-reports::Decoder kafka_decoder(const TopicNames& topics) { return KafkaDecoder(topics); }
+reports::Decoder kafka_decoder(const TopicNames& topics, const checkers::Names* names) {
+  return KafkaDecoder(topics, names);
+}
 
 }  // namespace faultline::harness

@@ -9,6 +9,7 @@
 #include <map>
 #include <string>
 
+#include "checkers/sentence.h"
 #include "reports/capture/capture.h"
 
 namespace faultline::harness {
@@ -16,7 +17,8 @@ namespace faultline::harness {
 /// Maps the text form of a topic id to the topic's name.
 using TopicNames = std::map<std::string, std::string, std::less<>>;
 
-/// `topics` must outlive the decoder, and may grow while the decoder is in use.
-reports::Decoder kafka_decoder(const TopicNames& topics);
+/// With `names`, the text of a message also lists its records. `topics` and `names` must outlive
+/// the decoder, and may grow while the decoder is in use.
+reports::Decoder kafka_decoder(const TopicNames& topics, const checkers::Names* names);
 
 }  // namespace faultline::harness

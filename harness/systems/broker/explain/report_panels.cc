@@ -10,6 +10,7 @@
 #include "harness/systems/broker/explain/cluster_observer.h"
 #include "harness/systems/broker/explain/explainer.h"
 #include "harness/systems/broker/explain/property_plot.h"
+#include "harness/systems/broker/explain/replica_observer.h"
 #include "harness/systems/broker/explain/transaction_events.h"
 #include "harness/systems/kafka/subjects.h"
 #include "harness/systems/kafka/workloads/group_ledger.h"
@@ -83,6 +84,22 @@ void leave_out_replicas(reports::Diagram& diagram, const checkers::Finding& find
   diagram.plots.clear();
 }
 
+// Adds the records to the messages, and their trails to what `fill` puts into the diagram.
+DiagramSources with_records(RunOptions& options, Time zero, const TopicNames& topics,
+                            decltype(DiagramSources::fill) fill) {
+  const auto replicas = std::make_shared<ReplicaObserver>();  // The two functions share it.
+  options.on_built = [=, earlier = options.on_built](sim::World& world, Deployment& deployment) {
+    earlier(world, deployment);
+    replicas->attach(world, deployment, zero);
+  };
+  return {kafka_decoder(topics, &replicas->names()),
+          [=](reports::Diagram& diagram, const RunResult& run, const checkers::Finding& finding) {
+            fill(diagram, run, finding);
+            diagram.records = reports::record_trails(run.history, replicas->changes(),
+                                                     {.witness = finding.witness});
+          }};
+}
+
 }  // namespace
 
 DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Scenario& scenario,
@@ -128,7 +145,7 @@ DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Sc
     diagram.plots.insert(diagram.plots.begin(), plots->begin(), plots->end());
   };
 
-  return {kafka_decoder(observer->topics()), fill};
+  return with_records(options, Time(record.set_up_time), observer->topics(), fill);
 }
 
 }  // namespace faultline::harness
