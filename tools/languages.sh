@@ -69,7 +69,7 @@ need_java() {
 
 need_node() { need_tool Node.js 26 node 'nodejs>=26'; }
 
-# Installs ESLint and TypeScript, again if tools/javascript has changed.
+# Installs ESLint, TypeScript and axe-core, again if tools/javascript has changed.
 need_javascript_checks() {
   need_node
   local folder=$ROOT/build/tools/javascript wanted

@@ -26,10 +26,10 @@ mapfile -t APP_PACKAGES < <(library_packages 'app.*')
 mapfile -t UNIT_PACKAGES < <(library_packages tests)
 # `./dev test` needs no database and no browser.
 TEST_PACKAGES=("${UNIT_PACKAGES[@]}" git kcat openssl iproute2)
-CI_PACKAGES=(ca-certificates chromium graphviz libgtest-dev make mariadb-server nats-server
-  parallel postgresql prometheus rabbitmq-server redis-server strace time)
-NIGHTLY_PACKAGES=(etcd-server libpython3.13-testsuite munge slurm-client slurmctld slurmd
-  zookeeper-bin)
+CI_PACKAGES=(ca-certificates chromium chromium-driver graphviz libgtest-dev make mariadb-server
+  nats-server parallel postgresql prometheus rabbitmq-server redis-server strace time)
+NIGHTLY_PACKAGES=(etcd-server firefox-esr libpython3.13-testsuite munge slurm-client slurmctld
+  slurmd zookeeper-bin)
 SANITIZER_PACKAGES=(libclang-rt-22-dev)
 LINT_PACKAGES=(clang-format-22 clang-tidy-22 git shellcheck)
 PROFILE_PACKAGES=(libclang-rt-22-dev llvm-22 kcat)
@@ -58,6 +58,8 @@ local_names() {
       debian-12:libpython3.13-testsuite) echo libpython3.11-testsuite ;;
       ubuntu-24.04:libpython3.13-testsuite) echo libpython3.12-testsuite ;;
       ubuntu-24.04:chromium) echo chromium-browser ;;
+      ubuntu-24.04:chromium-driver) echo chromium-chromedriver ;;
+      ubuntu-24.04:firefox-esr) echo firefox ;;
       *) printf '%s\n' "$package" ;;
     esac
   done

@@ -1,39 +1,34 @@
-"""Tests report.html in headless Chromium, in the way that a reader uses the page."""
+"""Tests what report.html draws, in real browsers and in the way that a reader uses the page."""
 
-import contextlib
 import os
 import pathlib
 import re
 
 import pytest
 
-from cli.browser import Browser
+from cli.sample_pages import (  # noqa: F401
+    browser,
+    collisions,
+    page,
+    page_is_tidy,
+    player_time,
+    started_browser,
+)
 from support.program import CORPUS, SCENARIOS, faultline
 
-pytestmark = [pytest.mark.ci, pytest.mark.usefixtures("explained_failure")]
+pytestmark = pytest.mark.ci
 
 
 UNCLEAN = SCENARIOS / "replication/unclean-election.toml"
-PAGE = "explained/report.html"
 WORDS = ("#headline", "#chain li", "#guarantee", "#command", "#covered dd")
 
 
-browser = Browser()
-
-
 @pytest.fixture(scope="module")
-def explained_failure(tmp_path_factory):
-    with contextlib.chdir(tmp_path_factory.mktemp("reports")), browser:
-        options = ("--set", "duration=12s", "--no-shrink", "--branches", "1", "--out", "explained")
-        faultline("why", UNCLEAN, *options)
-        yield
-
-
-@pytest.fixture(autouse=True)
-def page_is_tidy(explained_failure):
-    yield
-    assert not browser.problems()
-    assert not collisions()
+def explained(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("why")
+    options = ("--set", "duration=12s", "--no-shrink", "--branches", "1", "--out", "explained")
+    faultline("why", UNCLEAN, *options, cwd=folder)
+    return folder / "explained/report.html"
 
 
 def require_visible(*selectors):
@@ -58,24 +53,13 @@ def plot_titles():
     return browser.visible(".plot", "element.ariaLabel.split(',')[0]")
 
 
-def collisions():
-    """The pairs of texts of one picture that overlap. The box of a text is higher than its
-    letters."""
-    return browser.evaluate("""[...document.querySelectorAll('.scripted svg')].flatMap(svg => {
-        const texts = [...svg.querySelectorAll('text')].map(text => [text.textContent, text.getBoundingClientRect()]);
-        const overlap = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 &&
-                                  Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 4;
-        return texts.flatMap(([one, a], i) => texts.slice(0, i).filter(([, b]) => overlap(a, b)).map(([other]) => [one, other]));
-    })""")
-
-
 def open_report_of(scenario, *options):
     faultline("report", SCENARIOS / f"{scenario}.toml", "--out", "one.html", *options)
     browser.open("one.html")
 
 
-def test_everything_is_visible():
-    browser.open(PAGE)
+def test_everything_is_visible(explained):
+    browser.open(explained)
     require_visible(
         *WORDS,
         "#parts li",
@@ -113,14 +97,14 @@ def test_everything_is_visible():
     assert browser.visible(".plot canvas:first-of-type", has_line) == [True] * 5
 
 
-def test_without_scripts_the_timeline_is_there():
-    browser.open(PAGE, scripts=False)
+def test_without_scripts_the_timeline_is_there(explained):
+    browser.open(explained, scripts=False)
     require_visible(*WORDS, "#picture circle", "#picture .violation")
     assert not browser.visible("button, .scripted")
 
 
-def test_zoom_and_pan_move_the_view():
-    browser.open(PAGE)
+def test_zoom_and_pan_move_the_view(explained):
+    browser.open(explained)
     timeline = view()
     browser.click("#show-all")
     whole = span()
@@ -140,8 +124,8 @@ def test_zoom_and_pan_move_the_view():
     )
 
 
-def test_filters_take_away_what_they_name():
-    browser.open(PAGE)
+def test_filters_take_away_what_they_name(explained):
+    browser.open(explained)
     writer = re.search(r"→ (writer-\d)", " ".join(arrows()))[1]
     for menu, value, sign in (
         ("nodes", "broker-1", "broker-1 →"),
@@ -160,19 +144,19 @@ def test_filters_take_away_what_they_name():
         browser.press("Escape")
 
 
-def test_a_message_is_decoded_on_hover():
-    browser.open(PAGE)
+def test_a_message_is_decoded_on_hover(explained):
+    browser.open(explained)
     browser.click("#filter-kinds summary")
     browser.click("#filter-kinds button:nth-of-type(2)")
     browser.click("#filter-kinds [value='Produce']")
     browser.press("Escape")
-    browser.mouse("mouseMoved", **browser.middle("#diagram .message.offending .shaft"))
+    browser.point("#diagram .message.offending")
     (text,) = browser.visible("#tooltip")
     assert "Produce: broker-" in text and "base_offset=" in text, text
 
 
-def test_the_keyboard_is_enough():
-    browser.open(PAGE)
+def test_the_keyboard_is_enough(explained):
+    browser.open(explained)
     timeline = view()
     browser.press("Tab")
     browser.press("Enter")
@@ -189,10 +173,6 @@ def test_the_keyboard_is_enough():
     assert view() == timeline
     told = [browser.press(key) or browser.visible("#tooltip")[0] for key in "nnp"]
     assert told[0] == told[2] != told[1]
-
-
-def player_time():
-    return float(browser.visible("#player-clock")[0].split()[0])
 
 
 def test_the_player_shows_each_instant():
@@ -226,7 +206,7 @@ def test_the_player_shows_each_instant():
         assert abs(player_time() - at) < 1e-6
     browser.click("#chain li")
     assert browser.visible("#player-event b") == ["1"]
-    browser.press("ArrowLeft", shift=True)
+    browser.press("ArrowLeft", holding="Shift")
     require_visible("#player .in-flight")
 
     before = player_time()
@@ -254,13 +234,13 @@ def luminance(colour):
     return sum(weight * channel for weight, channel in zip((0.2126, 0.7152, 0.0722), channels))
 
 
-def test_light_dark_and_paper_are_readable():
+def test_light_dark_and_paper_are_readable(explained):
     for scheme, media, dark in (
         ("light", "screen", False),
         ("dark", "screen", True),
         ("dark", "print", False),
     ):
-        browser.open(PAGE, scheme=scheme, media=media)
+        browser.open(explained, scheme=scheme, media=media)
         profile = luminance(
             browser.visible(".card", "getComputedStyle(element).backgroundColor")[0]
         )
@@ -338,7 +318,7 @@ def test_a_failure_of_a_group_shows_owners_and_offsets():
 
 
 def test_a_failure_of_a_transaction_shows_markers_and_the_last_stable_offset():
-    open_report_of("known-bugs/read-past-last-stable")
+    browser.open(page("transaction"))
     require_visible(
         "#transactions .is-open", "#transactions .is-aborted", "#transactions .marker.is-abort"
     )
@@ -350,7 +330,7 @@ def test_a_failure_of_a_transaction_shows_markers_and_the_last_stable_offset():
 
 
 def test_a_report_of_zookeeper_has_no_words_of_kafka():
-    open_report_of("zookeeper/lock-without-fencing")
+    browser.open(page("zookeeper"))
     require_visible("#lifetimes .band")
     words = " ".join(browser.visible("#filters, #plots h3"))
     assert "Znodes" in words and not re.search("Partitions|records|ISR", words), words
