@@ -32,7 +32,8 @@ void Replicas::take_offline(const TopicIdPartition& id, Slot& slot) {
     slot.leaving = std::exchange(slot.partition, nullptr);
   }
 
-  slot.offline = slot.bad_log = true;
+  slot.offline = true;
+  set_bad_log(slot, true);
   must_register_ = true;
   ++slot.version;
   // A job without a target would remove the log. The slot has no target until the metadata contains

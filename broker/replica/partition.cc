@@ -166,6 +166,7 @@ void Partition::on_log_progress() {
 
 // Followers can fetch written records while this broker's sync is still running.
 void Partition::on_log_written() {
+  ask_for_tick();
   watchers_.wake(Reader::follower);
   plan_flush();
 }
@@ -189,6 +190,7 @@ void Partition::plan_flush() {
 }
 
 void Partition::take(const replication::LeaderEffects& effects) {
+  ask_for_tick();
   if (effects.watermark_moved) {
     log_->note_high_watermark(high_watermark());
     note_extent();
@@ -198,6 +200,13 @@ void Partition::take(const replication::LeaderEffects& effects) {
   if (effects.isr_changed && host_.extents != nullptr) host_.extents->sync_soon();
   if (effects.watermark_moved || effects.isr_changed) wake_all();
   if (effects.propose) host_.propose(*this, *effects.propose);
+}
+
+// Call this whenever the leader's rules get an input, or the log changes without their knowledge.
+void Partition::ask_for_tick() {
+  if (awaits_tick_ || !leads()) return;
+  awaits_tick_ = true;
+  host_.wants_tick(*this);
 }
 
 void Partition::wake_all() {
@@ -213,6 +222,7 @@ Result<> Partition::configure(const TopicConfig& config) {
   configured_ = false;
   TRY(log_->configure(log_config_of(config, host_.disk_timeout)));
   configured_ = true;
+  ask_for_tick();
   plan_flush();
   return {};
 }

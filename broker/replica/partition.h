@@ -8,8 +8,8 @@
 // NOT_LEADER_OR_FOLLOWER, because the outcome for their records is unknown. The next role begins
 // when the whole log is durable and, for a leader, the new epoch is on disk.
 //
-// An idle partition has no timers and costs nothing: Replicas ticks the leaders, and ReplicaFetcher
-// drives the followers.
+// An idle partition has no timers and costs nothing: Replicas ticks the leaders that ask for it,
+// and ReplicaFetcher drives the followers.
 //
 //   FollowerRole    when a follower may fetch                              (follower_role.h)
 //   ReadRepair      the repair that reads wait for                         (read_repair.h)
@@ -173,6 +173,8 @@ struct PartitionHost {
   /// Reports that this replica cannot store the leader's records, so that the broker notifies the
   /// leader.
   std::function<void(Partition&)> cannot_write = [](Partition&) {};
+  /// Asks for one call of Partition::tick(), at the broker's next check for lagging followers.
+  std::function<void(Partition&)> wants_tick = [](Partition&) {};
   /// Reports that the log was fenced.
   std::function<void(Partition&)> log_failed;
   /// Starts a repair of the damage that PartitionLog::take_damage() returns. The repair reports its
@@ -385,7 +387,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// Applies newer metadata about the partition, its settings or the brokers, within the same
   /// leader epoch. Does not suspend.
   void learn(const replication::PartitionState& state, std::int32_t min_insync_replicas);
-  /// Looks for followers that have fallen behind, if this replica leads.
+  /// Looks for followers that have fallen behind, if this replica leads. See
+  /// PartitionHost::wants_tick.
   void tick();
   /// A follower has reported that it cannot write, in this leader epoch.
   void on_follower_cannot_write(const replication::FollowerFetch& follower,
@@ -443,6 +446,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   replication::LeaderLog leader_log() const;
   replication::FollowerLog follower_log() const;
   void take(const replication::LeaderEffects& effects);
+  void ask_for_tick();
   void wake_all();
 
   // partition_produce.cc
@@ -506,6 +510,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   Time flush_due_ = no_deadline;  // The time when flush.ms requires the next sync.
   Condition flush_due_moved_;     // Wakes the single fiber that waits for `flush_due_`.
   bool in_sync_ = false;
+  bool awaits_tick_ = false;
   bool failure_told_ = false;
   bool retired_ = false;
   bool trims_ = false;  // Whether follow_log_start() is running.

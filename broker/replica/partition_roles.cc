@@ -110,11 +110,14 @@ void Partition::learn(const replication::PartitionState& state, std::int32_t min
 
 void Partition::tick() {
   auto* role = std::get_if<LeaderRole>(&role_);
+  awaits_tick_ = role != nullptr;  // The tick's own steps must not ask for another.
   if (role == nullptr) return;
   const Time now = host_.env.clock.now();
   take(role->rules.log_moved(leader_log(), now));
   take(role->rules.tick(now));
   role->rules.check_invariants();
+  awaits_tick_ = false;
+  if (role->rules.needs_ticks()) ask_for_tick();
 }
 
 void Partition::on_follower_cannot_write(const replication::FollowerFetch& follower,

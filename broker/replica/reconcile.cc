@@ -240,7 +240,10 @@ void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
     }
 
     slot.job_runs = false;
-    if (done && !slot.target) slots_.erase(id);
+    if (done && !slot.target) {
+      set_bad_log(slot, false);
+      slots_.erase(id);
+    }
     slots_changed_.notify_all();
     return;
   }
@@ -397,7 +400,8 @@ Result<> Replicas::release(const TopicIdPartition& id, Slot& slot,
   }
   TRY(directory_.directories().forget(id));
   slot.damage.reset();
-  slot.offline = slot.bad_log = slot.damaged = slot.torn = slot.salvaged = false;
+  set_bad_log(slot, false);
+  slot.offline = slot.damaged = slot.torn = slot.salvaged = false;
   // A failure is harmless. The leftover entry only makes the broker look for an obsolete log at the
   // next start.
   static_cast<void>(directory_.extents().withdraw(id));

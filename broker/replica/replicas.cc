@@ -1,7 +1,8 @@
 // Opens, looks up and closes replicas. See reconcile.cc for how they follow the metadata.
 //
-// All leaders are ticked together, twice in a lag time, so a partition needs no timer. Every
-// follower is told a new log start within 5 ms, because a client that deletes records waits for it.
+// The leaders that ask for it are ticked together, twice in a lag time, so a partition needs no
+// timer. Every follower is told a new log start within 5 ms, because a client that deletes records
+// waits for it.
 #include "broker/replica/replicas.h"
 
 #include <algorithm>
@@ -62,6 +63,7 @@ Replicas::Replicas(Env& env, PartitionDirectories& directory, const ReplicasConf
                   fetcher_of(partition.leader())
                       .report_unwritable(partition.id(), partition.leader_epoch());
                 },
+            .wants_tick = [this](Partition& partition) { want_tick_.insert(partition.id()); },
             .log_failed = [this](Partition& partition) { note_failure(partition); },
             .repair = [this](Partition& partition) { repair(partition); },
             .producers_max = config.producers_max,
@@ -137,7 +139,7 @@ Result<> Replicas::open_one(const TopicIdPartition& id, Slot& slot) {
     slot.damage.reset();
   }
 
-  slot.bad_log = opened.log == nullptr;
+  set_bad_log(slot, opened.log == nullptr);
   slot.open_error = opened.error;
   slot.damaged = opened.report.damaged;
   slot.torn = opened.report.torn;
@@ -169,7 +171,7 @@ void Replicas::add_missing_logs() {
     // then only means that no record is known, so the controller still waits for all replicas.
     const DurableExtent former = extent.value_or(DurableExtent{});
     Slot& slot = missing->second;
-    slot.bad_log = true;
+    set_bad_log(slot, true);
     slot.offline = directory_.directories().is_offline(id);
     slot.damage = Damage{.offset = {}, .former_end = {former.leader_epoch, former.end}};
     // The offline directory may come back with records.
@@ -185,9 +187,14 @@ void Replicas::add_missing_logs() {
   for (const TopicIdPartition& id : set_aside) {
     const auto [missing, is_new] = slots_.try_emplace(id);
     if (!is_new) continue;
-    missing->second.bad_log = true;
+    set_bad_log(missing->second, true);
     missing->second.damage = Damage{.offset = {}, .former_end = unknown_end};
   }
+}
+
+void Replicas::set_bad_log(Slot& slot, bool is_bad) {
+  if (std::exchange(slot.bad_log, is_bad)) --bad_logs_;
+  if (is_bad) ++bad_logs_;
 }
 
 const Replicas::Losses& Replicas::begin_registration() {
@@ -261,9 +268,11 @@ bool Replicas::is_changing_logs() const {
 
 std::vector<TopicIdPartition> Replicas::offline() const {
   std::vector<TopicIdPartition> names;
+  if (bad_logs_ == 0) return names;  // Each Metadata request asks.
   for (const auto& [id, slot] : slots_) {
     if (slot.bad_log) names.push_back(id);
   }
+  ENSURE(names.size() == bad_logs_);
   return names;
 }
 
@@ -326,8 +335,9 @@ void Replicas::note_failure(Partition& partition) {
 
 void Replicas::tick_leaders() {
   while (sleep_until(after(env_.clock.now(), config_.lag_time_max / ticks_per_lag_time))) {
-    for (auto& [id, slot] : slots_) {
-      if (slot.partition != nullptr) slot.partition->tick();
+    for (const TopicIdPartition& id : std::exchange(want_tick_, {})) {
+      const auto slot = slots_.find(id);
+      if (slot != slots_.end() && slot->second.partition != nullptr) slot->second.partition->tick();
     }
   }
 }

@@ -180,8 +180,9 @@ class Replicas {
         leaving;  // A partition being closed or removed. Older fibers may still write to its log.
     TopicPartition name;
     std::optional<Target> target;  // A partition without a target must be removed.
-    bool bad_log = false;          // True if the log could not be opened. Its files are kept.
-    Error open_error;              // Why the log could not be opened.
+    /// True if the log could not be opened. Its files are kept. Only set_bad_log() changes this.
+    bool bad_log = false;
+    Error open_error;  // Why the log could not be opened.
     // This field is set if damaged content keeps the log from opening.
     std::optional<Damage> damage;
     /// The old end of a truncated or dropped log. Kept until the replica is in sync again.
@@ -203,6 +204,7 @@ class Replicas {
   Result<> open_logs();
   Result<> open_one(const TopicIdPartition& id, Slot& slot);
   void add_missing_logs();
+  void set_bad_log(Slot& slot, bool is_bad);
   Outcome<std::shared_ptr<Partition>> in_slot(const metadata::TopicImage& topic,
                                               std::int32_t index) const;
   void note_failure(Partition& partition);
@@ -268,6 +270,8 @@ class Replicas {
   /// The position of the metadata image from which host_ was last updated.
   std::int64_t brokers_as_of_ = 0;
   std::map<TopicIdPartition, Slot> slots_;
+  std::size_t bad_logs_ = 0;  // The number of slots that have a bad log.
+  std::set<TopicIdPartition> want_tick_;
   Losses reported_;
   /// The names of all named slots. This is a multiset because two data directories may hold the
   /// same name.

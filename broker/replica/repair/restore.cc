@@ -69,7 +69,7 @@ void Replicas::close_damaged(Partition& partition, std::int64_t offset) {
   env_.trace.emit(log_closed, {{"partition", partition.name()}, {"offset", offset}});
   partition.end_role();
   slot.leaving = std::exchange(slot.partition, nullptr);
-  slot.bad_log = true;
+  set_bad_log(slot, true);
   slot.damage = damage;
   ++slot.version;
   if (!slot.job_runs) start_job(found->first, slot);
@@ -94,7 +94,7 @@ Result<> Replicas::disown(const TopicIdPartition& id, Slot& slot) {
   }
   slot.damage =
       Damage{.offset = {}, .former_end = slot.damage ? slot.damage->former_end : unknown_end};
-  slot.bad_log = true;
+  set_bad_log(slot, true);
   report_loss(slot);
   retire_leaving(slot);
 

@@ -91,6 +91,17 @@ LeaderEffects Leader::tick(Time now) {
   return effects;
 }
 
+bool Leader::needs_ticks() const {
+  if (!isr_.may_propose() || isr_.must_propose() || high_watermark_ != log_.end) return true;
+  const auto is_settled = [&](BrokerId id) {
+    const auto follower = followers_.find(id);
+    const bool has_all = id == config_.self ||
+                         (follower != followers_.end() && follower->second.log_end() >= log_.end);
+    return has_all && contains(isr_.committed().isr, id);
+  };
+  return !std::ranges::all_of(isr_.committed().replicas, is_settled);
+}
+
 LeaderEffects Leader::on_response(const IsrResponse& response, Time now) {
   const std::int32_t before = isr_.committed().partition_epoch;
   LeaderEffects effects;

@@ -98,6 +98,9 @@ class Leader {
 
   // --- queries ---
 
+  /// Returns whether tick() could do anything, now or later, before the next other input. It
+  /// cannot if all replicas are in sync and have the whole log, and the whole log is committed.
+  bool needs_ticks() const;
   std::int32_t leader_epoch() const { return isr_.committed().leader_epoch; }
   std::int64_t high_watermark() const { return high_watermark_; }
   const Isr& isr() const { return isr_; }

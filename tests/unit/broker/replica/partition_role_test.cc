@@ -37,6 +37,31 @@ ReplicaFetch fetch_at(std::int64_t offset) {
 
 }  // namespace
 
+TEST_CASE("partition: a leader asks for ticks only while a follower lacks records") {
+  on_a_node([](sim::World&, sim::NodeId, Env& env) {
+    LonePartition lone(env, {});
+    bool wants_tick = false;
+    lone.host.wants_tick = [&](Partition&) { wants_tick = true; };
+    const auto count_ticks = [&] {
+      int ticks = 0;
+      for (; ticks < 3 && std::exchange(wants_tick, false); ++ticks) lone.partition->tick();
+      return ticks;
+    };
+
+    lead(lone, {leader, self});
+    CHECK(count_ticks() == 3);
+    lone.partition->read_for_replica(fetch_at(0));
+    CHECK(count_ticks() == 1);
+
+    const Slice batch = batch_of("x");
+    REQUIRE(lone.partition->append_own(protocol::BatchView::parse(batch).value()).has_value());
+    wait(env, 1s);
+    CHECK(count_ticks() == 3);
+    lone.partition->read_for_replica(fetch_at(1));
+    CHECK(count_ticks() == 1);
+  });
+}
+
 TEST_CASE("partition: a pending truncation is abandoned when the role ends") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition follower(env, {});

@@ -2,6 +2,7 @@
 
 #include "broker/replica/replication/leader.h"
 
+#include "base/random.h"
 #include "catch2.h"
 
 using namespace faultline;
@@ -194,6 +195,41 @@ TEST_CASE("rest: only an in-sync follower that repeats its fetch at the committe
   CHECK(f.leader.is_at_rest({2, 12, 9, 0}));
   f.fetch(2, 5);  // An older fetch arrives late.
   CHECK_FALSE(f.leader.is_at_rest({2, 12, 9, 0}));
+}
+
+TEST_CASE("rest: a leader that needs no ticks would do nothing at any later tick") {
+  int rests = 0;
+  for (std::uint64_t seed = 0; seed < 200; ++seed) {
+    CAPTURE(seed);
+    RandomStream random = RandomSource(seed).stream("inputs");
+    Fixture f;
+    for (std::int32_t step = 0; step < 100; ++step) {
+      const auto follower = static_cast<BrokerId>(random.between(2, 3));
+      const BrokerIds isr = random.chance({1, 3}) ? BrokerIds{1, follower} : BrokerIds{1, 2, 3};
+      f.now += random.between(Duration(0), lag / 2);
+      switch (random.below(12)) {
+        case 0: ++f.log.end; break;
+        case 1: f.fetch(follower, f.log.end - 1); break;
+        case 2: f.leader.tick(f.now); break;
+        case 3: f.respond(static_cast<IsrResponse::Kind>(random.below(4)), 21 + step, isr); break;
+        case 4: f.learn({1, 7, 21 + step, {1, 2, 3}, isr}); break;
+        case 5: f.leader.cannot_write(follower, f.now); break;
+        case 6:
+        case 7: f.log.durable_end = f.log.end; break;
+        default: f.fetch(follower, f.log.end);
+      }
+      f.leader.log_moved(f.log, f.now);
+      if (f.leader.needs_ticks()) continue;
+
+      ++rests;
+      for (const Duration later : {Duration(0), 10 * lag}) {
+        const LeaderEffects effects = Leader(f.leader).tick(f.now + later);
+        REQUIRE_FALSE(effects.propose.has_value());
+        REQUIRE_FALSE(effects.watermark_moved);
+      }
+    }
+  }
+  CHECK(rests > 1000);
 }
 
 TEST_CASE("rest: the lag of a follower at rest is measured from its session's last request") {
