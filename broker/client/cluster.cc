@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace faultline::client {
 namespace {
@@ -32,12 +33,19 @@ Cluster::Cluster(const Env& env, ClusterConfig config, std::string_view name)
 
 // ---- metadata ----
 
-bool Cluster::is_fresh(const TopicMetadata& topic) const {
+Time Cluster::expiry_of(const TopicMetadata& topic) const {
   // As in the Java client, metadata last for retry.backoff.ms at least. Otherwise they could expire
   // before the task that waits for them has run.
-  const Duration age_max = std::max(config_.metadata_age_max, config_.retry.min);
-  return !topic.is_stale && topic.error == ErrorCode::none &&
-         clock_.now() < after(topic.fetched_at, age_max);
+  return after(topic.fetched_at, std::max(config_.metadata_age_max, config_.retry.min));
+}
+
+bool Cluster::is_fresh(const TopicMetadata& topic) const {
+  return !topic.is_stale && topic.error == ErrorCode::none && clock_.now() < expiry_of(topic);
+}
+
+Time Cluster::fresh_until(std::string_view topic) const {
+  const TopicMetadata* found = metadata_.topic(topic);
+  return found != nullptr && is_fresh(*found) ? expiry_of(*found) : clock_.now();
 }
 
 std::optional<Leader> Cluster::known_leader(const TopicPartition& partition) const {
@@ -80,7 +88,8 @@ ClientResult<std::int32_t> Cluster::partition_count(const std::string& topic, Ti
 
 void Cluster::mark_stale(std::string_view topic) {
   const auto found = metadata_.topics.find(topic);
-  if (found != metadata_.topics.end()) found->second.is_stale = true;
+  if (found != metadata_.topics.end() && !std::exchange(found->second.is_stale, true))
+    ++metadata_changes_;
 }
 
 ClientResult<> Cluster::refresh_if_needed(const std::string& topic, Time deadline) {
@@ -113,6 +122,7 @@ ClientResult<> Cluster::refresh(Time deadline) {
   request.allow_auto_topic_creation = config_.auto_create_topics_allowed;
   const protocol::MetadataResponse response = TRY(ask_metadata(request, deadline));
   metadata_.merge(response, clock_.now());
+  ++metadata_changes_;
   ++refreshes_;
   return {};
 }
@@ -145,6 +155,7 @@ ClientResult<Metadata> Cluster::describe(std::optional<std::vector<std::string>>
   Metadata fresh;
   fresh.merge(response, clock_.now());
   metadata_.brokers = fresh.brokers;
+  ++metadata_changes_;
   metadata_.controller = fresh.controller;
   return fresh;
 }

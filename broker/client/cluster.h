@@ -54,6 +54,10 @@ class Cluster {
   std::optional<Leader> known_leader(const TopicPartition& partition) const;
   /// Like known_leader(), but also if the metadata are older than metadata.max.age.ms.
   std::optional<Leader> last_leader(const TopicPartition& partition) const;
+  /// Returns the time at which known_leader() ceases to use the topic's present metadata.
+  Time fresh_until(std::string_view topic) const;
+  /// Counts the changes of metadata() that can change the result of last_leader().
+  std::uint64_t metadata_changes() const { return metadata_changes_; }
   /// Returns the leader. Asks brokers until the leader is known. Suspends.
   /// Errors: the error of the last lookup, once the deadline passes or a retry cannot help.
   ClientResult<Leader> leader(const TopicPartition& partition, Time deadline);
@@ -67,7 +71,7 @@ class Cluster {
   void mark_stale(std::string_view topic);
   /// Records a broker's endpoint that came in a response other than Metadata.
   void add_broker(std::int32_t id, Endpoint endpoint) {
-    metadata_.brokers[id] = std::move(endpoint);
+    if (metadata_.brokers.insert_or_assign(id, std::move(endpoint)).second) ++metadata_changes_;
   }
 
   /// Fetches fresh metadata of `topics`, or of all topics if `topics` is absent. Does not create
@@ -165,6 +169,7 @@ class Cluster {
   ClientResult<protocol::MetadataResponse> ask_metadata(const protocol::MetadataRequest& request,
                                                         Time deadline);
   ClientResult<> refresh(Time deadline);
+  Time expiry_of(const TopicMetadata& topic) const;
   bool is_fresh(const TopicMetadata& topic) const;
   void note_throttle(std::int32_t id, std::int32_t throttle_time_ms);
 
@@ -174,6 +179,7 @@ class Cluster {
   const ClusterConfig config_;
   // These members change, and exist only in memory.
   Metadata metadata_;
+  std::uint64_t metadata_changes_ = 0;
   /// The topics in use, each with the time when its metadata was last requested.
   std::map<std::string, Time> wanted_at_;
   std::uint64_t refreshes_ = 0;

@@ -38,6 +38,7 @@ Position Consumer::reset_position() const {
 }
 
 void Consumer::assign(const std::vector<TopicPartition>& partitions) {
+  end_sessions();
   std::map<TopicPartition, Partition> next;
   for (const TopicPartition& name : partitions) {
     if (next.contains(name)) continue;
@@ -58,6 +59,7 @@ void Consumer::assign(const std::vector<TopicPartition>& partitions) {
 }
 
 void Consumer::seek(const TopicPartition& name, Position target) {
+  end_sessions();
   const auto found = partitions_.find(name);
   ENSURE(found != partitions_.end());
   Partition& partition = found->second;
@@ -71,20 +73,21 @@ void Consumer::seek(const TopicPartition& name, Position target) {
 }
 
 std::optional<std::int64_t> Consumer::position(const TopicPartition& name) const {
-  const auto found = partitions_.find(name);
-  ENSURE(found != partitions_.end());
-  if (found->second.target.has_value() || found->second.position < 0) return std::nullopt;
-  return found->second.position;
+  const Partition* const partition = find(name);
+  ENSURE(partition != nullptr);
+  if (partition->target.has_value() || partition->position < 0) return std::nullopt;
+  return partition->position;
 }
 
 std::optional<std::int64_t> Consumer::known_end(const TopicPartition& name) const {
-  const auto found = partitions_.find(name);
-  if (found == partitions_.end() || found->second.end < 0) return std::nullopt;
-  return found->second.end;
+  const Partition* const partition = find(name);
+  if (partition == nullptr || partition->end < 0) return std::nullopt;
+  return partition->end;
 }
 
-/// Returns the partition, or null if assign() or seek() has made `assignment` obsolete.
+/// Wakes and returns the partition, or null if assign() or seek() has made `assignment` obsolete.
 Consumer::Partition* Consumer::still_asked(const TopicPartition& name, std::uint64_t assignment) {
+  partitions_.insert(at_rest_.extract(name));
   const auto found = partitions_.find(name);
   return found != partitions_.end() && found->second.assignment == assignment ? &found->second
                                                                               : nullptr;

@@ -2,7 +2,8 @@
 //
 // Fetches run in the background, one at a time per broker, while the user processes the result of
 // poll(). A broker's next fetch starts once all its earlier records have been delivered. Fetches go
-// to the leader, or to a nearby replica that the leader selects (client.rack).
+// to the leader, or to a nearby replica that the leader selects (client.rack). A consumer of many
+// partitions uses fetch sessions, in which idle partitions cost nothing (consumer_sessions.cc).
 //
 // Each fetch carries the leader epoch of the last record read, so the broker can detect that its
 // log has lost consumed records (KIP-320). The position then rewinds to the point of divergence. If
@@ -24,6 +25,7 @@
 
 #include "broker/client/cluster.h"
 #include "broker/client/consumer/consumer_config.h"
+#include "broker/client/consumer/fetch_session.h"
 #include "broker/client/consumer/fetched.h"
 #include "broker/client/offsets.h"
 #include "broker/client/record.h"
@@ -146,16 +148,7 @@ class Consumer {
     Time not_before{};
     std::optional<ClientError> error;  // The error that the next poll() reports.
   };
-  /// One partition of a fetch request, kept so that the response can be checked against it.
-  struct Asked {
-    TopicPartition partition;
-    std::uint64_t assignment;
-    std::int64_t position;
-    std::int32_t last_epoch;
-    Leader leader;
-    // Whether the leader must serve the fetch instead of naming a preferred read replica.
-    bool from_leader;
-  };
+  using Asked = AskedPartition;
 
   Polled take(std::size_t records_max);
   Position reset_position() const;
@@ -169,7 +162,12 @@ class Consumer {
   void prepare(const TopicPartition& partition, std::uint64_t assignment);
   ClientResult<std::int64_t> resolve(const TopicPartition& partition, Position target,
                                      Time deadline);
-  void fetch(std::int32_t broker, const std::vector<Asked>& asked);
+  protocol::FetchRequest request_for(const std::vector<Asked>& asked,
+                                     const FetchSession::Round& round) const;
+  void fetch(std::int32_t broker, const std::vector<Asked>& asked,
+             const FetchSession::Round& round);
+  void fail_fetch(FetchSession& session, const std::vector<Asked>& asked,
+                  const FetchSession::Round& round, const ClientError& error);
   void accept(std::int32_t broker, const Asked& asked,
               const protocol::FetchResponse::Topic::Partition& said);
   void accept_divergence(Partition& partition, const TopicPartition& name,
@@ -177,13 +175,27 @@ class Consumer {
   ClientResult<std::map<TopicPartition, std::int64_t>> ends(
       const std::vector<TopicPartition>& partitions, std::int64_t which, Time deadline);
 
+  // consumer_sessions.cc
+  const Partition* find(const TopicPartition& name) const;
+  void end_session(FetchSession& session);
+  void end_sessions();
+  void end_outdated_sessions(Time now);
+  bool try_to_rest(std::int32_t broker, const Asked& asked, const Partition& partition, Time now);
+  void update_sessions(const std::map<TopicPartition, std::int32_t>& resting,
+                       std::map<std::int32_t, std::vector<Asked>>& by_broker);
+
   // These members never change.
   Clock& clock_;
   Trace& trace_;
   const ConsumerConfig config_;
   // These members change, and exist only in memory.
   Cluster cluster_;
+  // Each assigned partition is in one of these two maps. A poll looks only at the first.
   std::map<TopicPartition, Partition> partitions_;
+  std::map<TopicPartition, Partition> at_rest_;
+  std::map<std::int32_t, FetchSession> sessions_;  // By broker.
+  Time rest_ends_ = no_deadline;
+  std::uint64_t metadata_changes_ = 0;         // The sessions began after this many changes.
   std::optional<TopicPartition> served_last_;  // The next poll() begins after this partition.
   std::map<std::int32_t, TopicPartition>
       fed_last_;  // A broker's next fetch begins after the partition that last got records.

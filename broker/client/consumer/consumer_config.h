@@ -23,6 +23,9 @@ struct ConsumerConfig {
   std::size_t fetch_bytes_max = 50 << 20;             // fetch.max.bytes
   std::size_t partition_bytes_max = 1 << 20;          // max.partition.fetch.bytes
   Duration fetch_wait_max{500ms};                     // fetch.max.wait.ms
+  /// With at least this many assigned partitions, the consumer asks for fetch sessions (KIP-227).
+  /// With fewer, listing them all costs less than keeping a session.
+  std::size_t session_partitions_min = 32;
   /// The consumer refuses a batch that decompresses to more than this size.
   std::size_t decompressed_batch_bytes_max = 256 << 20;
 

@@ -22,14 +22,36 @@ constexpr protocol::Version last_version_with_names = 12;
 // After a preferred read replica fails, the partition is read from its leader for this long.
 constexpr Duration leader_fallback_time = 30s;
 
+bool has_lost_session(const ClientError& error) {
+  return error.code == ErrorCode::fetch_session_id_not_found ||
+         error.code == ErrorCode::invalid_fetch_session_epoch ||
+         error.code == ErrorCode::fetch_session_topic_id_error;
+}
+
+/// Returns the partition that a response names, or nullptr. Brokers keep the request's order, so
+/// the search begins at `next`, which it moves past the result.
+const AskedPartition* find_asked(const std::vector<AskedPartition>& asked, std::size_t& next,
+                                 const FetchResponse::Topic& topic, std::int32_t index) {
+  for (std::size_t left = asked.size(); left > 0; --left) {
+    const AskedPartition& one = asked[next++ % asked.size()];
+    const bool same_topic = topic.topic.empty() ? one.leader.topic_id == topic.topic_id
+                                                : one.partition.topic == topic.topic;
+    if (same_topic && one.partition.partition == index) return &one;
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 /// Starts the missing fetches in the background, and returns the time to check again. Does not
 /// suspend.
 Time Consumer::start_fetches() {
   const Time now = clock_.now();
+  end_outdated_sessions(now);
+  const bool uses_sessions = partitions_.size() + at_rest_.size() >= config_.session_partitions_min;
   Time next = no_deadline;
   std::map<std::int32_t, std::vector<Asked>> by_broker;
+  std::map<TopicPartition, std::int32_t> resting;
   // The brokers with fetched records that poll() has not returned yet. The next fetch from such a
   // broker waits until poll() has returned them all.
   std::set<std::int32_t> has_leftovers;
@@ -59,9 +81,14 @@ Time Consumer::start_fetches() {
     if (leader.has_value() && !partition.fetched.empty()) {
       has_leftovers.insert(broker);
     } else if (leader.has_value() && !partition.target.has_value()) {
-      if (fetching_.contains(broker)) continue;
-      by_broker[broker].push_back({name, partition.assignment, partition.position,
-                                   partition.last_epoch, *leader, partition.far_until > now});
+      if (!uses_sessions && fetching_.contains(broker)) continue;
+      Asked asked{name,    partition.assignment,     partition.position, partition.last_epoch,
+                  *leader, partition.far_until > now};
+      if (!has_new_leader && try_to_rest(broker, asked, partition, now)) {
+        resting.emplace(name, broker);
+      } else if (!fetching_.contains(broker)) {
+        by_broker[broker].push_back(std::move(asked));
+      }
     } else if (partition.fetched.empty()) {
       partition.preparing = true;
       tasks_.spawn("consumer.prepare",
@@ -70,6 +97,7 @@ Time Consumer::start_fetches() {
                    });
     }
   }
+  update_sessions(resting, by_broker);
 
   for (auto& [broker, asked] : by_broker) {
     if (has_leftovers.contains(broker)) continue;
@@ -77,8 +105,10 @@ Time Consumer::start_fetches() {
     // For fairness, the request starts after the partition that last received records.
     const auto first = std::ranges::upper_bound(asked, fed_last_[broker], {}, &Asked::partition);
     std::ranges::rotate(asked, first);
-    tasks_.spawn("consumer.fetch", [this, broker_id = broker, request = std::move(asked)] {
-      fetch(broker_id, request);
+    const FetchSession::Round round =
+        uses_sessions ? sessions_[broker].begin(asked) : FetchSession::Round();
+    tasks_.spawn("consumer.fetch", [this, broker_id = broker, request = std::move(asked), round] {
+      fetch(broker_id, request, round);
       fetching_.erase(broker_id);
       arrived_.notify_all();
     });
@@ -171,18 +201,20 @@ ClientResult<> Consumer::resolve_positions(Time deadline) {
   return {};
 }
 
-void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked) {
+FetchRequest Consumer::request_for(const std::vector<Asked>& asked,
+                                   const FetchSession::Round& round) const {
   FetchRequest request;
+  request.session_id = round.id;
+  request.session_epoch = round.epoch;
+  request.forgotten_topics_data = round.forgotten;
   request.max_wait_ms = static_cast<std::int32_t>(
       std::chrono::ceil<std::chrono::milliseconds>(config_.fetch_wait_max).count());
   request.min_bytes = static_cast<std::int32_t>(config_.fetch_bytes_min);
   request.max_bytes = static_cast<std::int32_t>(config_.fetch_bytes_max);
   request.isolation_level = static_cast<std::int8_t>(config_.isolation);
   request.rack_id = config_.rack;
-  CallOptions options{.broker_may_wait = config_.fetch_wait_max};
 
   for (const Asked& one : asked) {
-    if (one.leader.topic_id.is_zero()) options.version_max = last_version_with_names;
     if (one.from_leader)
       // This affects all partitions of the request, but it is harmless to read the other partitions
       // from the leader too.
@@ -198,29 +230,48 @@ void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked) {
     partition.partition_max_bytes = static_cast<std::int32_t>(config_.partition_bytes_max);
     request.topics.back().partitions.push_back(partition);
   }
+  return request;
+}
 
-  const ClientResult<FetchResponse> response = cluster_.call(broker, request, options, Lane::fetch);
+void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked,
+                     const FetchSession::Round& round) {
+  CallOptions options{.broker_may_wait = config_.fetch_wait_max};
+  const auto lacks_topic_id = [](const Asked& one) { return one.leader.topic_id.is_zero(); };
+  if (round.lacks_topic_id || std::ranges::any_of(asked, lacks_topic_id))
+    options.version_max = last_version_with_names;
+
+  const ClientResult<FetchResponse> response =
+      cluster_.call(broker, request_for(asked, round), options, Lane::fetch);
   if (!response && response.error().is_cancelled()) return;
-  const bool refused = response.has_value() && response->error_code != ErrorCode::none;
-  if (!response || refused) {
-    const ClientError error =
-        refused ? ClientError(response->error_code, "Fetch") : response.error();
-    for (const Asked& one : asked) {
-      if (Partition* partition = still_asked(one.partition, one.assignment); partition != nullptr)
-        fail(*partition, one.partition, error);
-    }
-    return;
-  }
+  FetchSession& session = sessions_[broker];
+  if (!response) return fail_fetch(session, asked, round, response.error());
+  if (response->error_code != ErrorCode::none)
+    return fail_fetch(session, asked, round, ClientError(response->error_code, "Fetch"));
 
+  // If the session has ended meanwhile, the next request fetches its records again.
+  std::size_t next = 0;
   for (const auto& topic : response->responses) {
     for (const auto& said : topic.partitions) {
-      const auto one = std::ranges::find_if(asked, [&](const Asked& candidate) {
-        const bool same_topic = topic.topic.empty() ? candidate.leader.topic_id == topic.topic_id
-                                                    : candidate.partition.topic == topic.topic;
-        return same_topic && candidate.partition.partition == said.partition_index;
-      });
-      if (one != asked.end()) accept(broker, *one, said);
+      const Asked* const one = round.is_incremental()
+                                   ? session.find(topic, said.partition_index)
+                                   : find_asked(asked, next, topic, said.partition_index);
+      if (one != nullptr) accept(broker, *one, said);
     }
+  }
+  if (round.epoch != fetch_cache::closing_epoch && !session.finish(round, *response))
+    end_session(session);
+}
+
+void Consumer::fail_fetch(FetchSession& session, const std::vector<Asked>& asked,
+                          const FetchSession::Round& round, const ClientError& error) {
+  const bool is_in_session = round.is_incremental() && !session.has_ended_since(round);
+  const std::vector<Asked> failed = is_in_session ? session.partitions() : asked;
+  end_session(session);
+  // A broker may end a session at any time, which is no reason to pause.
+  if (round.is_incremental() && has_lost_session(error)) return;
+  for (const Asked& one : failed) {
+    if (Partition* partition = still_asked(one.partition, one.assignment); partition != nullptr)
+      fail(*partition, one.partition, error);
   }
 }
 

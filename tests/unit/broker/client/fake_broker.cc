@@ -225,6 +225,56 @@ class Session {
   }
 
   void serve(const FetchRequest& request, FetchResponse& response, ErrorCode code, bool) {
+    for (const auto& topic : request.topics) cluster_.listed_partitions += topic.partitions.size();
+    if (request.session_epoch > 0) return serve_in_session(request, response, code);
+    cluster_.sessions.erase(request.session_id);
+    read_all(request, response, code);
+    if (request.session_epoch < 0 || !cluster_.grants_sessions) return;
+    response.session_id = ++cluster_.last_session_id;
+    (cluster_.sessions[response.session_id] = request).session_epoch = 1;
+  }
+
+  /// Responds only for partitions that have records or errors, or are new in the session.
+  void serve_in_session(const FetchRequest& request, FetchResponse& response, ErrorCode code) {
+    const auto found = cluster_.sessions.find(request.session_id);
+    if (found == cluster_.sessions.end() || found->second.session_epoch != request.session_epoch) {
+      response.error_code = ErrorCode::fetch_session_id_not_found;
+      return;
+    }
+
+    FetchRequest& session = found->second;
+    ++session.session_epoch;
+    const auto forget = [&](const auto& named, std::int32_t index) {
+      std::size_t count = 0;
+      for (auto& topic : session.topics) {
+        if (topic.topic != named.topic || topic.topic_id != named.topic_id) continue;
+        count += std::erase_if(topic.partitions,
+                               [&](const auto& held) { return held.partition == index; });
+      }
+      return count > 0;
+    };
+    std::set<std::int32_t> added;
+    for (const auto& topic : request.topics) {
+      for (const auto& asked : topic.partitions) {
+        if (!forget(topic, asked.partition)) added.insert(asked.partition);
+      }
+      session.topics.push_back(topic);
+    }
+    for (const auto& topic : request.forgotten_topics_data) {
+      for (const std::int32_t index : topic.partitions) forget(topic, index);
+    }
+
+    read_all(FetchRequest(session), response, code);  // The session may end during the wait.
+    response.session_id = request.session_id;
+    for (auto& topic : response.responses) {
+      std::erase_if(topic.partitions, [&](const auto& said) {
+        return said.error_code == ErrorCode::none && said.records.empty() &&
+               !added.contains(said.partition_index);
+      });
+    }
+  }
+
+  void read_all(const FetchRequest& request, FetchResponse& response, ErrorCode code) {
     const Time give_up = after(env_.clock.now(), std::chrono::milliseconds(request.max_wait_ms));
     do {
       response = {};

@@ -70,6 +70,11 @@ struct FakeCluster {
   std::map<protocol::ApiKey, int> seen;  // The request counts over all brokers.
   std::map<protocol::ApiKey, protocol::Version> last_version;
   int resets = 0;  // The number of connections that were reset between two requests.
+  bool grants_sessions = false;
+  /// The partitions of each fetch session, and the epoch of its next request.
+  std::map<std::int32_t, protocol::FetchRequest> sessions;
+  std::int32_t last_session_id = 0;
+  std::size_t listed_partitions = 0;  // The sum over all fetch requests.
   Condition appended;
   std::int64_t next_producer_id = 1000;
   /// The handlers for requests that the fake brokers do not implement.
