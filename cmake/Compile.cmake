@@ -3,7 +3,7 @@
 #
 #   hot    with the flags of the build type: the simulator, the broker and the checkers
 #   cold   without optimisation: code that runs once for a command or a failure, and not for each
-#          event of a run
+#          event of a run. It is sped up by lib/base/linking/optimised_copies.cc
 #   test   without optimisation and without sanitizers, which need to watch only the libraries that
 #          a test calls
 #

@@ -1,5 +1,5 @@
 # faultline_component(NAME [SUBFOLDERS folder...] [COLD [pattern...]] [WARM [folder...]]
-#                     [ALONE pattern...] [DEPS component...] [LIBS target...]
+#                     [HOT pattern...] [ALONE pattern...] [DEPS component...] [LIBS target...]
 #                     [PRIVATE_LIBS target...])
 #
 # Declares this folder as a component, which others link as faultline::NAME. What it may include is
@@ -10,12 +10,13 @@
 #                 match a pattern such as "explain/*.cc", or all of them if there is no pattern
 #   WARM          the SUBFOLDERS that only the full build optimises, because a simulation spends
 #                 next to no time in them, or all of them if none is named
+#   HOT           the exceptions to COLD and WARM, which every build optimises
 #   ALONE         the sources that never share a unit with others
 #   DEPS          components whose headers it may include (they are public: dependants see them too)
 #   LIBS          outside libraries that its headers use
 #   PRIVATE_LIBS  outside libraries that only its sources use
 function(faultline_component NAME)
-  cmake_parse_arguments(ARG "" "" "SUBFOLDERS;COLD;WARM;ALONE;DEPS;LIBS;PRIVATE_LIBS" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "SUBFOLDERS;COLD;WARM;HOT;ALONE;DEPS;LIBS;PRIVATE_LIBS" ${ARGN})
   if(NOT ARG_SUBFOLDERS)
     set(ARG_SUBFOLDERS .)
   endif()
@@ -56,6 +57,14 @@ function(faultline_component NAME)
     if(source IN_LIST hot)
       list(APPEND cold ${source})
     endif()
+  endforeach()
+  foreach(pattern IN LISTS ARG_HOT)
+    file(GLOB exceptions ${pattern})
+    if(NOT exceptions)  # After a rename, nothing else would tell why runs have become slow.
+      message(FATAL_ERROR "The HOT pattern \"${pattern}\" of ${NAME} matches no source. Name the "
+        "source that has its code now.")
+    endif()
+    list(REMOVE_ITEM cold ${exceptions})
   endforeach()
   list(REMOVE_ITEM hot "" ${cold})
   if(ARG_ALONE)

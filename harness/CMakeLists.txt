@@ -2,6 +2,8 @@
 faultline_component(harness
   SUBFOLDERS . scenario faults run script
   COLD scenario/*.cc script/*.cc run/control_run.cc run/property_commands.cc
+  HOT scenario/document.cc scenario/fields.cc scenario/sampling.cc scenario/scenario.cc
+    scenario/values.cc script/script.cc script/value.cc
   ALONE scenario/allowed_findings.cc
   DEPS base runtime checkers client_checker linearizability sim process reports html capture
   PRIVATE_LIBS tomlplusplus::tomlplusplus re2::re2)

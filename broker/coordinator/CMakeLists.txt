@@ -1,3 +1,2 @@
 faultline_component(coordinator
-  WARM
   DEPS coordinator_common group transaction replica config client runtime)

@@ -1,5 +1,4 @@
 faultline_component(log
   SUBFOLDERS . segment checkpoint recovery compaction
-  WARM compaction
   DEPS reserve runtime codec protocol replication compaction base
   LIBS fmt::fmt)

@@ -1,5 +1,4 @@
 faultline_component(share
   COLD dead_letters.cc
-  WARM
   DEPS share_delivery coordinator replica config client runtime
   PRIVATE_LIBS fmt::fmt)

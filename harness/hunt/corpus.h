@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "base/result.h"
-#include "harness/hunt/coverage.h"
 #include "harness/hunt/strategies.h"
+#include "harness/run/coverage.h"
 
 namespace faultline::harness {
 

@@ -1,2 +1,2 @@
-faultline_component(base SUBFOLDERS . json names settings LIBS fmt::fmt
+faultline_component(base SUBFOLDERS . json linking names settings LIBS fmt::fmt
   PRIVATE_LIBS PkgConfig::isal re2::re2)

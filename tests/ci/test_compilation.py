@@ -71,3 +71,9 @@ def test_warm_takes_no_pattern(folder):
     clone = Clone(folder / "clone")
     (clone.root / "sim/proxy/CMakeLists.txt").write_text("faultline_component(proxy WARM a*.cc)\n")
     assert "WARM takes folders" in clone.dev("build", status=1)
+
+
+def test_a_hot_pattern_that_a_rename_has_left_behind_is_refused(folder):
+    clone = Clone(folder / "clone")
+    (clone.root / "harness/script/value.cc").rename(clone.root / "harness/script/other.cc")
+    assert 'HOT pattern "script/value.cc"' in clone.dev("build", status=1)

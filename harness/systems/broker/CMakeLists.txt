@@ -1,7 +1,7 @@
 faultline_component(broker_system
   SUBFOLDERS . cluster faults liveness monitors explain property
   COLD system.cc monitors/file_monitor.cc cluster/real_brokers.cc explain/*.cc property/*.cc
-  WARM . cluster faults
+  WARM faults
   ALONE built_in_scenarios.cc
   DEPS kafka campaign property quorum_monitors broker_disks log node server share capture html
     formats process real

@@ -5,7 +5,6 @@ faultline_component(kafka
     spec/checks.cc spec/sampling.cc spec/group_checks.cc spec/hunting.cc spec/keys.cc
     spec/difference*.cc spec/exposure.cc
     spec/setting_*.cc spec/shrinking.cc shares/share_setup.cc shares/share_observer.cc
-  WARM . cluster topics spec workloads shares
   ALONE scripts/files.cc
   DEPS harness invariants log_checker share_checker protocol client config
     reports checkers programs

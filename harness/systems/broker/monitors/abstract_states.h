@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "harness/hunt/coverage.h"
+#include "harness/run/coverage.h"
 #include "harness/systems/broker/monitors/snapshot.h"
 
 namespace faultline::harness {

@@ -1,4 +1,4 @@
-#include "harness/hunt/coverage.h"
+#include "harness/run/coverage.h"
 
 #include <utility>
 
