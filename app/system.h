@@ -87,6 +87,10 @@ class ApplicationSystem : public System,
   std::uint64_t event_cost(const Scenario& scenario) const override {
     return cluster_.hunting().event_cost(scenario);
   }
+  void vary_workload(const Scenario& profile, Scenario& sampled,
+                     RandomStream& random) const override {
+    cluster_.hunting().vary_workload(profile, sampled, random);
+  }
   void add_usual_faults(Scenario& scenario) const override {
     cluster_.hunting().add_usual_faults(scenario);
   }

@@ -11,6 +11,7 @@
 #include "app/system.h"
 #include "catch2.h"
 #include "harness/hunt/profiles.h"
+#include "harness/hunt/strategies.h"
 #include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/broker/system.h"
@@ -184,6 +185,19 @@ TEST_CASE("written scenarios: what the hunt makes of a profile with programs is 
   for (const Scenario& profile : built_in_profiles(application_system())) {
     if (has_programs(profile)) check_hunted(profile, random);
   }
+}
+
+TEST_CASE("written scenarios: the hunt varies a cluster's workload as it does without app") {
+  const auto sampled_by = [](const System& system, std::uint64_t seed) {
+    const ReadScenario read = read_scenario(system, R"(swarm = ["code"]
+      topic = [{ name = "orders" }]
+      producer = [{ name = "writer", every = "800ms" }])",
+                                            "run");
+    REQUIRE(read.problems.empty());
+    return write_scenario(sample_swarm(read.scenario, seed).scenario);
+  };
+  for (std::uint64_t seed = 1; seed <= 10; ++seed)
+    CHECK(sampled_by(application_system(), seed) == sampled_by(kafka_system(), seed));
 }
 
 }  // namespace faultline::harness
