@@ -167,9 +167,10 @@ void KafkaDeployment::before_end(const std::string& node) {
 
 void KafkaDeployment::on_fault(const FaultSpec& fault, const std::string& node) {
   servers_->on_fault(fault, node);
-  // An operator creates the topics again that a sole broker has lost.
+  // An operator creates the topics again that a sole broker has lost. The deployment of our own
+  // broker does that itself, because it has more faults that replace a disk.
   if (fault.kind == FaultKind::wipe && has_program_brokers(run_.scenario) &&
-      !is_cluster(run_.scenario) && is_broker(node))
+      state_->traits.is_sole_broker && is_broker(node))
     clients_->create_topics_again(fault.restart_after->low);
 }
 

@@ -190,7 +190,7 @@ class ErrorEvidence {
     return producer_ != nullptr && std::ranges::any_of(state_.spec.topics, [&](const Topic& topic) {
              return writes_to(*producer_, topic.name) &&
                     producer_->value_bytes.high + batch_overhead_max >
-                        message_limit(scenario_, topic.name);
+                        state_.topics[topic.name].message_limit;
            });
   }
 
@@ -215,9 +215,10 @@ class ErrorEvidence {
   bool may_have_lost_state() const {
     if (state_.has_lost_cluster()) return true;
     if (!has_faults()) return false;
-    const bool is_unsynced = is_like_kafka(scenario_) || !syncs(scenario_, metadata::offsets_topic);
+    const ResolvedTopic& offsets = state_.topics[metadata::offsets_topic];
+    const bool is_unsynced = !state_.traits.syncs_coordinators || !offsets.syncs;
     return (is_unsynced && has_fault_hit_disk()) || !disks_keep_promises(scenario_) ||
-           may_elect_uncleanly(scenario_, metadata::offsets_topic);
+           offsets.allows_unclean_election;
   }
 
   const RunState& state_;

@@ -10,7 +10,6 @@
 
 #include "base/text.h"
 #include "checkers/rules.h"
-#include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/server_settings.h"
 
 namespace faultline::harness {
@@ -45,7 +44,7 @@ std::optional<Duration> if_reached(const RunState& state, Duration timeout) {
 
 Duration producer_expiration(const RunState& state) {
   Duration age = shortest_time(state, "producer.id.expiration.ms", 1ms);
-  if (!state.sees_inside) {
+  if (state.traits.ages_producers_by_timestamps) {
     // Kafka measures the idle time from the timestamps of the producer's records.
     Duration lag{};
     for (const auto& [topic, longest] : state.longest_lags) lag = std::max(lag, longest);
@@ -68,8 +67,7 @@ ClockError server_clock_error(const RunState& state) {
   const auto restarts = [&](const FaultSpec& fault) {
     return fault.restart_after && may_hit_server(state, fault);
   };
-  const bool believes_steps = !state.sees_inside || is_like_kafka(state.scenario) ||
-                              state.auditing || elapsed >= 24h ||
+  const bool believes_steps = !state.traits.doubts_wall_clock || state.auditing || elapsed >= 24h ||
                               std::ranges::any_of(state.scenario.faults, restarts);
 
   ClockError error;
@@ -102,15 +100,15 @@ bool has_wrong_server_clocks(const RunState& state) {
 // A simulated broker also has to report that it has let something expire.
 void promise_expiries(const RunState& state, checkers::LogPromises& promises) {
   promises.resets = state.resets;
-  promises.generations_restart = has_program_brokers(state.scenario) || state.expired.groups;
+  promises.generations_restart = state.traits.may_restart_generations || state.expired.groups;
   // An empty group without offsets goes at the next check, however young it is.
-  if (!state.sees_inside &&
+  if (!state.traits.reports_expiries &&
       if_reached(state, shortest_time(state, "offsets.retention.check.interval.ms", 1ms)))
     promises.generations_restart = true;
 
-  if (!state.sees_inside || state.expired.producers)
+  if (!state.traits.reports_expiries || state.expired.producers)
     promises.producer_expiration = if_reached(state, producer_expiration(state));
-  if (!state.sees_inside || state.expired.offsets)
+  if (!state.traits.reports_expiries || state.expired.offsets)
     promises.offsets_retention =
         if_reached(state, shortest_time(state, "offsets.retention.minutes", 1min));
 

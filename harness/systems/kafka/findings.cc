@@ -98,7 +98,7 @@ void excuse_unread_partitions(const RunState& state, checkers::LogPromises& prom
     if (state.read_to_end.contains(partition)) continue;
     const RetentionLimits limits = retention_limits(state, partition.topic);
     if (may_begin_in_middle(state.scenario, partition.topic) ||
-        (!state.sees_inside && (limits.age || limits.bytes)))
+        (!state.traits.reports_deletions && (limits.age || limits.bytes)))
       promises.retention.push_back({.partition = index,
                                     .log_start = INT64_MAX,
                                     .deleted_below = INT64_MAX,
@@ -270,13 +270,11 @@ void report_unexpected_errors(const RunState& state) {
   Run& run = state.run;
   for (const UnexpectedError& unexpected_error : state.unexpected_errors) {
     const Time at = run.since_begin(unexpected_error.at);
-    // The errors of another program's broker are no defect of Faultline.
-    run.report(
-        {.anomaly = std::string(has_program_brokers(state.scenario) ? anomaly::server_error
-                                                                    : anomaly::unexpected_error),
-         .sentence = say("{}: {}", unexpected_error.node, unexpected_error.what),
-         .seen = checkers::Sighting{after(at, -RunState::sighting_background), at},
-         .variant = unexpected_error.variant});
+
+    run.report({.anomaly = std::string(state.traits.rule_of_errors),
+                .sentence = say("{}: {}", unexpected_error.node, unexpected_error.what),
+                .seen = checkers::Sighting{after(at, -RunState::sighting_background), at},
+                .variant = unexpected_error.variant});
   }
 }
 

@@ -6,7 +6,6 @@
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/tolerance.h"
-#include "harness/systems/kafka/spec/topic_settings.h"
 
 namespace faultline::harness {
 namespace {
@@ -14,24 +13,7 @@ namespace {
 constexpr checkers::RuleSet linearized_operations{
     linearizability_noun, {checkers::anomaly::not_linearizable, checkers::anomaly::stale_end}};
 
-// Brokers exchange heartbeats about this often, so the reads cost a fixed share of an idle run.
-constexpr Duration end_read_pause = 300ms;
-constexpr Duration end_read_pause_like_kafka = 1500ms;
-
 }  // namespace
-
-bool may_lose_committed(const RunState& state, const std::string& topic) {
-  const Scenario& scenario = state.scenario;
-  if (state.allows_unclean_election(topic) || tolerates(scenario, checkers::anomaly::lost_write))
-    return true;
-  // A topic that is made again begins at offset 0, and ListOffsets does not say which it means.
-  if (any_admin_does(scenario, AdminAction::recreate_topic) && !metadata::is_internal_topic(topic))
-    return true;
-  if (!state.syncs(topic) && !state.disks_keep_written) return true;
-  return std::ranges::any_of(scenario.faults, [&](const FaultSpec& fault) {
-    return endangers_data(scenario, fault.kind, fault);
-  });
-}
 
 bool checks_linearizability(const Scenario& scenario) {
   const KafkaSpec& spec = spec_of(scenario);
@@ -44,14 +26,14 @@ EndReader::Options end_reader_options(RunState& state) {
       .brokers = {},
       .partitions = {},
       .fetched = {},
-      .mean_pause = is_like_kafka(state.scenario) ? end_read_pause_like_kafka : end_read_pause};
+      .mean_pause = state.traits.end_read_pause};
   for (const std::string& broker : broker_names(state.scenario))
     options.brokers[state.id_of(broker)] = {broker, broker_port};
 
   for (const Topic& topic : state.spec.topics) {
-    if (may_lose_committed(state, topic.name)) continue;
+    if (state.topics[topic.name].may_lose_committed) continue;
     const bool is_plain =
-        !has_transactions(state.scenario, topic.name) && !compacts(state.scenario, topic.name);
+        !state.topics[topic.name].has_transactions && !state.topics[topic.name].compacts;
     for (const TopicPartition& partition : state.partitions_of({topic.name})) {
       options.partitions.push_back(partition);
       if (is_plain) options.fetched.push_back(partition);
@@ -70,7 +52,7 @@ checkers::RealTimeRules real_time_rules(const RunState& state,
                                         const checkers::LogHistory& history) {
   checkers::RealTimeRules rules;
   for (const auto& [index, partition] : history.topic_partitions) {
-    if (may_lose_committed(state, partition.topic)) rules.appends_only.push_back(index);
+    if (state.topics[partition.topic].may_lose_committed) rules.appends_only.push_back(index);
   }
   return rules;
 }

@@ -13,10 +13,6 @@ namespace faultline::harness {
 
 bool checks_linearizability(const Scenario& scenario);
 
-/// Returns whether the end of the topic's logs may go back without a defect. That loses committed
-/// records, but perhaps none that a client knows of, so the history need not show a loss.
-bool may_lose_committed(const RunState& state, const std::string& topic);
-
 /// Returns what the end reader of this run reads, and from whom.
 EndReader::Options end_reader_options(RunState& state);
 

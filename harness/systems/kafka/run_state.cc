@@ -6,14 +6,11 @@
 #include <fmt/format.h>
 #include "broker/client/connection.h"
 #include "harness/run/client_pause.h"
-#include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
 #include "harness/systems/kafka/error_causes.h"
-#include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/subjects.h"
-#include "harness/systems/kafka/topics/retained_topics.h"
 #include "harness/systems/kafka/workloads/old_versions.h"
 
 namespace faultline::harness {
@@ -34,8 +31,7 @@ bool is_refused_login(protocol::ErrorCode code) {
 bool is_unlisted(const client::ClientError& error) { return !error.unlisted_request.empty(); }
 
 RunState::RunState(Run& of_run)
-    : WorkloadState(of_run.scenario, of_run.world.root_random(),
-                    !of_run.scenario.real && !has_program_brokers(of_run.scenario)),
+    : WorkloadState(of_run.scenario, of_run.world.root_random(), BrokersOf::scenario),
       run(of_run),
       seed(run.seed),
       world(run.world),
@@ -47,14 +43,14 @@ Duration RunState::within_workload(Duration pause) const { return within_run(run
 
 bool RunState::needs_sizes() const {
   return std::ranges::any_of(spec.topics, [this](const Topic& topic) {
-    return retention_limits(*this, topic.name).bytes.has_value();
+    return topics[topic.name].retention_bytes.has_value();
   });
 }
 
 // The log start of other brokers is known only at the end, when the checker compares it.
 bool RunState::may_be_deleted(const TopicPartition& partition, std::int64_t offset) const {
   const auto deleted = deleted_below.find(partition);
-  return !sees_inside || (deleted != deleted_below.end() && offset < deleted->second);
+  return !traits.reports_deletions || (deleted != deleted_below.end() && offset < deleted->second);
 }
 
 void RunState::topic_goes(const std::string& topic, const std::string& node) {
@@ -84,7 +80,7 @@ std::int32_t RunState::id_of(const std::string& server) const {
 }
 
 bool RunState::has_lost_cluster() const {
-  return !is_cluster(scenario) && world.faults().count_of(sim::FaultKind::wipe) > 0;
+  return traits.is_sole_broker && world.faults().count_of(sim::FaultKind::wipe) > 0;
 }
 
 // Each finding gets the period in which to look for its causes: the last few seconds, or the whole
@@ -113,7 +109,7 @@ void RunState::report(const checkers::RuleSet& set, std::vector<checkers::Findin
 
 void RunState::check_error(const std::string& node, const client::ClientError& error) {
   error_codes.try_emplace(to_string(error), code_name(error));
-  if (is_unlisted(error) && has_program_brokers(scenario)) return;
+  if (is_unlisted(error) && traits.may_lack_requests) return;
   const bool unforeseen = error.code == protocol::ErrorCode::unknown_server_error;
   const bool nonsense = error.is_transport() &&
                         (error.transport == Errc::malformed ||
@@ -188,7 +184,7 @@ client::ClusterConfig RunState::application_config(const std::string& client_id,
   if (spec.old_versions)
     sample_versions(config.connection, client_source(client_id).stream("versions"));
 
-  if (!is_like_kafka(scenario)) return config;
+  if (!traits.has_java_clients) return config;
   const client::ClusterConfig java;
   config.connection.setup_timeout = java.connection.setup_timeout;
   config.retry = java.retry;
@@ -200,28 +196,9 @@ client::ClusterConfig RunState::application_config(const std::string& client_id,
 std::vector<std::string_view> RunState::topic_values(std::string_view topic, std::string_view key,
                                                      std::string_view broker_key,
                                                      std::string_view standard) const {
-  if (const auto made = made_topics.find(topic); made != made_topics.end()) {
-    if (const auto own = made->second.find(std::string(key)); own != made->second.end())
-      return {own->second};
-  }
-  return harness::topic_values(scenario, topic, key, broker_key, standard);
-}
-
-bool RunState::syncs(const std::string& topic) const {
-  // A test's topic may have had a different flush.messages value earlier.
   const auto made = made_topics.find(topic);
-  return harness::syncs(scenario, topic) &&
-         (made == made_topics.end() || !made->second.contains("flush.messages"));
-}
-
-std::int32_t RunState::min_insync_replicas(const std::string& topic) const {
-  return harness::min_insync_replicas(scenario, topic);
-}
-
-bool RunState::allows_unclean_election(const std::string& topic) const {
-  if (!made_topics.contains(topic)) return may_elect_uncleanly(scenario, topic);
-  constexpr std::string_view key = "unclean.leader.election.enable";
-  return topic_values(topic, key, key, "false").front() == "true";
+  return harness::topic_values(scenario, topic, key, broker_key, standard,
+                               made == made_topics.end() ? nullptr : &made->second);
 }
 
 }  // namespace faultline::harness

@@ -117,9 +117,13 @@ struct RunState : WorkloadState {
   bool needs_sizes() const override;
   bool may_be_deleted(const TopicPartition& partition, std::int64_t offset) const override;
   /// Returns whether the topic syncs records before it acknowledges them.
-  bool syncs(const std::string& topic) const;
-  std::int32_t min_insync_replicas(const std::string& topic) const;
-  bool allows_unclean_election(const std::string& topic) const;
+  bool syncs(std::string_view topic) const { return topics[topic].syncs; }
+  std::int32_t min_insync_replicas(std::string_view topic) const {
+    return topics[topic].min_insync_replicas;
+  }
+  bool allows_unclean_election(std::string_view topic) const {
+    return topics[topic].allows_unclean_election;
+  }
 
   /// Like the function of topic_settings.h, but it also knows the topics that clients have made.
   std::vector<std::string_view> topic_values(std::string_view topic, std::string_view key,
@@ -137,7 +141,8 @@ struct RunState : WorkloadState {
   const std::uint64_t seed;
   sim::World& world;
   const bool disks_keep_written;  // See may_lose_unsynced().
-  ClusterView* view = nullptr;    // The deployment sets it before any node runs.
+  const TopicTable::Made& made_topics = topics.made();
+  ClusterView* view = nullptr;  // The deployment sets it before any node runs.
   /// Returns how far the run's clock may be behind that of real servers.
   std::function<Duration()> clock_lag = [] { return Duration{}; };
 
@@ -152,9 +157,7 @@ struct RunState : WorkloadState {
   std::set<TopicPartition> read_to_end;  // By a final read, which has also learned the log start.
   /// A response confirmed deletion up to this offset, so records below it must not be read again.
   std::map<TopicPartition, std::int64_t> gone_below;
-  /// The settings of the topics that clients have made during the run, by topic. topic_values()
-  /// looks here first.
-  std::map<std::string, std::map<std::string, std::string>, std::less<>> made_topics;
+
   SettingChanges settings;
   /// The kinds of state that a simulated broker has reported as expired.
   struct {

@@ -75,7 +75,7 @@ class ClusterView {
   /// Returns an entry for each server that believes that it leads the partition.
   virtual std::vector<ServedLog> served_logs(const TopicPartition& partition) const = 0;
   /// Returns the largest lag of a running replica, or nothing if the partition has no working
-  /// leader. Requires: RunState::sees_inside.
+  /// leader. Requires: the cluster has Capability::memory.
   virtual std::optional<std::int64_t> replica_lag(const TopicPartition& partition) const = 0;
   virtual std::vector<reports::Row> status() const = 0;
 };

@@ -81,7 +81,8 @@ void ProtocolView::run(Env& env) {
       if (is_switched_off(*listed, metadata::share_version))
         versions_.erase(ApiKey::share_group_heartbeat);
     }
-    if (versions_.empty() && !sleep_until(after(env.clock.now(), poll_interval()))) return;
+    if (versions_.empty() && !sleep_until(after(env.clock.now(), state_.traits.observer_pause)))
+      return;
   }
 
   TaskGroup polls(env.tasks);
@@ -94,9 +95,6 @@ void ProtocolView::run(Env& env) {
     polls.spawn("observer", [this, &env] { poll_coordinators(env); });
   polls.join();
 }
-
-// Each request to a simulated program costs much processor time. Real brokers are asked more often.
-Duration ProtocolView::poll_interval() const { return state_.scenario.real ? 50ms : 500ms; }
 
 bool ProtocolView::has_target(Target::Kind kind) const {
   return std::ranges::any_of(state_.scenario.faults, [&](const FaultSpec& fault) {
@@ -130,7 +128,7 @@ void ProtocolView::poll_broker(Env& env, std::int32_t broker) {
     Answers& answers = answers_[broker];
     answers = {*std::move(told), std::move(answers.last)};
     if (!lists(ApiKey::describe_quorum, {})) controller_ = answers.last.controller;
-  } while (sleep_until(after(env.clock.now(), poll_interval())));
+  } while (sleep_until(after(env.clock.now(), state_.traits.observer_pause)));
 }
 
 // Metadata names any broker as the controller if the controllers are a quorum (KIP-590).
@@ -141,7 +139,7 @@ void ProtocolView::poll_controller(Env& env) {
     if (!quorum || quorum->leader < 0 || quorum->leader_epoch <= controller_epoch_) continue;
     controller_ = quorum->leader;
     controller_epoch_ = quorum->leader_epoch;
-  } while (sleep_until(after(env.clock.now(), poll_interval())));
+  } while (sleep_until(after(env.clock.now(), state_.traits.observer_pause)));
 }
 
 void ProtocolView::poll_coordinators(Env& env) {
@@ -157,7 +155,7 @@ void ProtocolView::poll_coordinators(Env& env) {
       find(Target::Kind::group_coordinator, client::CoordinatorKind::group, group->name);
     for (const std::string& id : transactional_ids(state_.scenario))
       find(Target::Kind::transaction_coordinator, client::CoordinatorKind::transaction, id);
-  } while (sleep_until(after(env.clock.now(), poll_interval())));
+  } while (sleep_until(after(env.clock.now(), state_.traits.observer_pause)));
 }
 
 // The highest leader epoch wins, because an isolated broker reports stale leaders. Metadata does
@@ -165,7 +163,7 @@ void ProtocolView::poll_coordinators(Env& env) {
 // was made again begins at epoch 0.
 void ProtocolView::note(const client::Metadata& told, std::int32_t informant) {
   for (const auto& [topic, metadata] : told.topics) {
-    if (std::ranges::count(state_.spec.topics, topic, &Topic::name) == 0) continue;
+    if (state_.topics[topic].partitions == 0) continue;
     const bool is_other_topic =
         topic_ids_.try_emplace(topic, metadata.id).first->second != metadata.id;
     if (is_other_topic && sole_topic(topic) != metadata.id) continue;
@@ -284,8 +282,8 @@ Stability ProtocolView::stability() {
 LivenessFailure ProtocolView::not_converged() const {
   for (const TopicPartition& partition : state_.partitions_of({})) {
     const auto found = partitions_.find(partition);
-    if (found == partitions_.end() ||
-        state_.now() - found->second.second > poll_interval() + state_.own_timeout() / 4)
+    if (found == partitions_.end() || state_.now() - found->second.second >
+                                          state_.traits.observer_pause + state_.own_timeout() / 4)
       return {"leaderless", "no broker says that it leads " + to_string(partition), partition};
     const client::PartitionMetadata& known = found->second.first;
     if (known.isr.size() < known.replicas.size())

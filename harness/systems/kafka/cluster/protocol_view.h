@@ -44,7 +44,7 @@ class ProtocolView final : public ClusterView {
   };
 
   void run(Env& env);
-  Duration poll_interval() const;
+
   bool has_target(Target::Kind kind) const;
   client::ClientResult<client::Metadata> ask(client::Cluster& cluster, std::int32_t broker);
   void poll_broker(Env& env, std::int32_t broker);

@@ -69,7 +69,7 @@ class Player {
                         brokers_.begin() + test.random.between(0, std::ssize(brokers_) - 1));
     script_.variables = {{"name", test.name}, {"now", std::to_string(now_ms())}};
     script_.variables["small_segment"] =
-        std::to_string(has_program_brokers(state_.scenario) ? kafka_segment_bytes_min : 1024);
+        std::to_string(state_.traits.has_large_segments ? kafka_segment_bytes_min : 1024);
     for (std::size_t i = 0; i < std::min<std::size_t>(brokers_.size(), 3); ++i)
       script_.variables[std::array{"first", "second", "third"}[i]] = std::to_string(brokers_[i]);
   }
@@ -84,7 +84,7 @@ class Player {
 
   std::int64_t now_ms() const { return to_unix_ms(env_.clock.wall_now()); }
   // Other brokers have timers of their own, such as that of a follower's next fetch.
-  Duration step_time_max() const { return state_.sees_inside ? 3s : 15s; }
+  Duration step_time_max() const { return state_.traits.has_known_timers ? 3s : 15s; }
   Time deadline() const { return after(env_.clock.now(), step_time_max()); }
 
   ClientResult<> perform(const Step& step) {
@@ -122,7 +122,7 @@ class Player {
   // A program may respond to the next request as Kafka does, but our simulated broker may not.
   ClientResult<> expect_difference(const Step& step) {
     has_differed_ = false;
-    if (!has_program_brokers(state_.scenario)) return {};
+    if (!state_.traits.may_respond_like_kafka) return {};
     // Only `conformance` can give the later tests new brokers.
     if (step.request.text_of("then") == "restart" && state_.next_test == nullptr)
       return test_.end_as(TestResult::Outcome::skipped, "may break the cluster");
@@ -226,8 +226,8 @@ class Player {
       if (env_.clock.now() >= give_up)
         return Error(Errc::timed_out,
                      "the brokers did not agree on metadata with all replicas in sync");
-      TRY(sleep_until(
-          after(env_.clock.now(), stability.is_healthy && state_.sees_inside ? 2ms : 20ms)));
+      TRY(sleep_until(after(env_.clock.now(),
+                            stability.is_healthy && state_.traits.has_known_timers ? 2ms : 20ms)));
     }
     return Error(Errc::cancelled);
   }
@@ -278,7 +278,7 @@ class Player {
             (response ? to_string(*response) : to_string(response.error()));
       // After a change of leaders, a follower may still pause because of a failed fetch.
       const Time all_fetch_at = after(before.settled_since, before.fetch_backoff);
-      const bool is_late = state_.sees_inside && !step.is_awaited &&
+      const bool is_late = state_.traits.has_known_timers && !step.is_awaited &&
                            env_.clock.now() - std::max(sent, all_fetch_at) > prompt_time();
       if (response && script_.accepts(step, *response)) {
         state_.run.count(step.is_awaited ? rule_sets::waits : rule_sets::responses);
@@ -350,12 +350,15 @@ class Player {
           static_cast<std::int64_t>(client::ResourceType::broker))
         note_broker_settings(topic);
       if (topic.text_of("name", topic.text_of("resource_name")) != test_.name) continue;
-      auto& settings = state_.made_topics[test_.name];
-      if (topic.find("configs") == nullptr) continue;
-      for (const Value& config : topic.find("configs")->as_list()) {
-        if (config.number_of("config_operation", 0) == 0)
-          settings[config.text_of("name")] = config.text_of("value");
+      const auto made = state_.made_topics.find(test_.name);
+      MadeSettings settings = made == state_.made_topics.end() ? MadeSettings() : made->second;
+      if (const Value* const configs = topic.find("configs")) {
+        for (const Value& config : configs->as_list()) {
+          if (config.number_of("config_operation", 0) == 0)
+            settings[config.text_of("name")] = config.text_of("value");
+        }
       }
+      state_.topics.note_made(test_.name, std::move(settings));
     }
   }
 

@@ -39,7 +39,7 @@ void note_share_member(RunState& state, const std::string& node,
                        checkers::ShareMemberEvent::Kind kind);
 
 /// Returns how long a drain waits for the next record.
-Duration drain_timeout(const Scenario& scenario, const ShareGroup& spec);
+Duration drain_timeout(const RunState& state, const ShareGroup& spec);
 
 /// These programs return after the drain.
 void run_share_member(Env& env, RunState& state, const ShareGroup& spec, MemberLife& life);

@@ -83,7 +83,7 @@ class ShareGroupOperator {
 
     note_share_partitions(state_, spec_);
     ledger_.delivered_at = state_.now();
-    const Duration timeout = drain_timeout(state_.scenario, spec_);
+    const Duration timeout = drain_timeout(state_, spec_);
     while (!record_progress() && state_.now() < after(ledger_.delivered_at, timeout))
       TRY(sleep_until(within(share_view_interval)));
     // The response to the last acknowledgement may wait in a fetch.

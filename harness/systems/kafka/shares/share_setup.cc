@@ -4,7 +4,6 @@
 #include "base/text.h"
 #include "broker/client/admin/admin_quotas.h"
 #include "broker/metadata/topic_name.h"
-#include "harness/systems/kafka/linearizability.h"
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/server_settings.h"
@@ -24,7 +23,8 @@ std::int32_t shortest_timer_percent(const Scenario& scenario) {
   return static_cast<std::int32_t>(100'000'000 / (1'000'000 + ppm));
 }
 
-std::vector<client::ConfigChange> share_settings(const Scenario& scenario, const ShareGroup& spec) {
+std::vector<client::ConfigChange> share_settings(const RunState& state, const ShareGroup& spec) {
+  const Scenario& scenario = state.scenario;
   std::vector<client::ConfigChange> changes;
   const auto set = [&](const char* name, const std::string& value) {
     changes.push_back({.name = name, .value = value});
@@ -33,10 +33,10 @@ std::vector<client::ConfigChange> share_settings(const Scenario& scenario, const
   set("share.session.timeout.ms", std::to_string(times.session / 1ms));
   set("share.heartbeat.interval.ms", std::to_string(times.heartbeat / 1ms));
   set("share.record.lock.duration.ms", std::to_string(lock_duration_of(scenario, spec) / 1ms));
-  // Before 4.3, Kafka has these two limits only for all groups of a broker.
-  if (spec.delivery_limit || !has_program_brokers(scenario))
+  const bool has_own_limits = state.traits.has_limits_for_each_share_group;
+  if (spec.delivery_limit || has_own_limits)
     set("share.delivery.count.limit", std::to_string(delivery_limit_of(scenario, spec)));
-  if (spec.max_locks || !has_program_brokers(scenario))
+  if (spec.max_locks || has_own_limits)
     set("share.partition.max.record.locks", std::to_string(max_locks_of(scenario, spec)));
   set("share.auto.offset.reset", spec.reset == StartAt::latest ? "latest" : "earliest");
   set("share.isolation.level", spec.read_committed ? "read_committed" : "read_uncommitted");
@@ -55,19 +55,19 @@ checkers::ShareSubscription& subscription_of(RunState& state, const ShareGroup& 
   const std::string& topic = state.recorder.history().topic_partitions.at(partition).topic;
   return all.emplace_back(checkers::ShareSubscription{
       partition, spec.reset == StartAt::latest ? unknown_share_start : 0,
-      may_lose_committed(state, topic) || may_lose_share_state(state)});
+      state.topics[topic].may_lose_committed || may_lose_share_state(state)});
 }
 
 }  // namespace
 
 bool may_lose_share_state(const RunState& state) {
-  return may_lose_committed(state, std::string(metadata::offsets_topic));
+  return state.topics[metadata::offsets_topic].may_lose_committed;
 }
 
 void add_share_groups(RunState& state) {
-  const bool is_external = !state.sees_inside;
+  const bool has_known_timers = state.traits.has_known_timers;
   checkers::ShareHistory& shares = state.recorder.shares();
-  shares.view_lag = is_external ? 1000ms : 100ms;
+  shares.view_lag = has_known_timers ? 100ms : 1000ms;
   shares.timer_percent = shortest_timer_percent(state.scenario);
   for (const ShareGroup& spec : state.spec.share_groups) {
     state.groups.shares[spec.name] = {.max_locks = max_locks_of(state.scenario, spec)};
@@ -76,9 +76,8 @@ void add_share_groups(RunState& state) {
     group.lock_duration = lock_duration_of(state.scenario, spec);
     group.delivery_limit = static_cast<std::int32_t>(delivery_limit_of(state.scenario, spec));
     group.read_committed = spec.read_committed;
-    group.promises_dead_letters =
-        spec.dead_letters && !is_external && !is_like_kafka(state.scenario);
-    group.request_linger = share_fetch_wait + (is_external ? 5s : 1s);
+    group.promises_dead_letters = spec.dead_letters && state.traits.writes_all_dead_letters;
+    group.request_linger = share_fetch_wait + (has_known_timers ? 1s : 5s);
     note_share_partitions(state, spec);
   }
 }
@@ -92,7 +91,7 @@ client::ClientResult<> configure_share_group(Env& env, RunState& state, const Sh
   // Each request has its own time: on a slow network, all of them together exceed any one timeout.
   const auto deadline = [&] { return after(env.clock.now(), state.attempt_timeout()); };
   const client::ConfigResource group{client::ResourceType::group, spec.name};
-  const std::vector<client::ConfigChange> changes = share_settings(state.scenario, spec);
+  const std::vector<client::ConfigChange> changes = share_settings(state, spec);
   client::ClusterConfig config = state.cluster_config("setup", state.own_timeout());
   client::Admin writer(env, config);
   for (std::int64_t i = 0; spec.byte_rate > 0 && i < spec.count; ++i) {
@@ -144,13 +143,14 @@ void note_added_partition(RunState& state, const TopicPartition& partition) {
 
 // A dead member keeps its partitions until its session has ended, and its records until their
 // locks have expired. The others get them with the next assignment, at their next heartbeats.
-Duration drain_timeout(const Scenario& scenario, const ShareGroup& spec) {
+Duration drain_timeout(const RunState& state, const ShareGroup& spec) {
+  const Scenario& scenario = state.scenario;
   const ClientTimes times = times_of(scenario, spec);
   const Duration assignment = std::min<Duration>(
       1ms * server_range(scenario, "group.share.assignment.interval.ms").high, 10min);
   // Kafka assigns a partition only once its state exists. If a fault interrupts the creation, it
-  // tries again after this interval. Our broker has no such timer.
-  Duration initialization = has_program_brokers(scenario) ? 30s : 0s;
+  // tries again after this interval.
+  Duration initialization = state.traits.share_state_retry;
   const ConfigMap& stated = spec_of(scenario).cluster.config;
   if (const auto retry = stated.find("group.share.initialize.retry.interval.ms");
       retry != stated.end())

@@ -30,6 +30,11 @@ std::int64_t voter_count(const Cluster& cluster) {
 
 }  // namespace
 
+bool has_program_brokers(const Scenario& scenario) {
+  static const ProgramSpec none;
+  return spec_of(scenario).cluster.program != none;
+}
+
 bool has_applications(const Scenario& scenario) {
   const auto is_server = [](const Program& one) { return one.role() == Role::server; };
   const std::vector<Program>& programs = spec_of(scenario).programs;

@@ -264,9 +264,7 @@ EnumNames<CoreKind> names_of(CoreKind);
 inline KafkaSpec& spec_of(Scenario& scenario) { return scenario.spec.as<KafkaSpec>(); }
 inline const KafkaSpec& spec_of(const Scenario& scenario) { return scenario.spec.as<KafkaSpec>(); }
 
-inline bool has_program_brokers(const Scenario& scenario) {
-  return spec_of(scenario).cluster.program != ProgramSpec();
-}
+bool has_program_brokers(const Scenario& scenario);
 /// Returns whether the [[program]] tables are a test of `faultline app`. Otherwise they are servers
 /// that stand beside the brokers of [cluster.program], such as an object store.
 bool has_applications(const Scenario& scenario);

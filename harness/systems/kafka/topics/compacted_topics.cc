@@ -5,7 +5,6 @@
 
 #include "harness/systems/kafka/expiries.h"
 #include "harness/systems/kafka/spec/targets.h"
-#include "harness/systems/kafka/spec/topic_settings.h"
 
 namespace faultline::harness {
 namespace {
@@ -27,7 +26,7 @@ void promise_compaction(RunState& state, checkers::LogPromises& promises) {
   // The history also includes the partitions of earlier topics with the same name.
   for (const auto& entry : state.recorder.history().topic_partitions) {
     const TopicPartition& partition = entry.second;
-    if (!compacts(state.scenario, partition.topic)) continue;
+    if (!state.topics[partition.topic].compacts) continue;
 
     const auto promised = [&](const std::string& key, std::string_view standard) -> Duration {
       if (has_wrong_server_clocks(state)) return {};

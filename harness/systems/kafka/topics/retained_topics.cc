@@ -3,12 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "base/text.h"
 #include "harness/systems/kafka/expiries.h"
-#include "harness/systems/kafka/linearizability.h"
-#include "harness/systems/kafka/spec/like.h"
-#include "harness/systems/kafka/spec/targets.h"
-#include "harness/systems/kafka/spec/topic_settings.h"
 
 namespace faultline::harness {
 namespace {
@@ -18,18 +13,11 @@ Duration age_error(const RunState& state) { return 1ms + state.clock_lag(); }
 
 // Returns why the history cannot show whether the topic's deletions were due, if it cannot.
 std::string retention_gap(const RunState& state, const std::string& topic) {
-  if (may_lose_committed(state, topic)) return "its settings and faults may lose committed records";
+  if (state.topics[topic].may_lose_committed)
+    return "its settings and faults may lose committed records";
   if (retention_limits(state, topic).age && has_wrong_server_clocks(state))
     return "wrong clocks of brokers change the ages of records";
   return {};
-}
-
-// Returns whether a broker may take the ages of the topic's records from their producers'
-// timestamps.
-bool keeps_timestamps(const RunState& state, const std::string& topic) {
-  return std::ranges::contains(state.topic_values(topic, "message.timestamp.type",
-                                                  "log.message.timestamp.type", "CreateTime"),
-                               "CreateTime");
 }
 
 // Returns the time that the timestamp of a record shows.
@@ -41,8 +29,8 @@ Time stamped_at(const RunState& state, const checkers::LogOperation& send, std::
 // Compaction may remove a young record in favour of a later one with an old timestamp. Its segment
 // then looks older, and may expire.
 bool may_age_by_compaction(const RunState& state, const std::string& topic) {
-  return compacts(state.scenario, topic) && state.longest_lags.contains(topic) &&
-         keeps_timestamps(state, topic);
+  return state.topics[topic].compacts && state.longest_lags.contains(topic) &&
+         state.topics[topic].has_create_time;
 }
 
 // Returns the highest age that a broker can see in a record of the topic by now.
@@ -51,11 +39,10 @@ Duration oldest_age(const RunState& state, const std::string& topic) {
   constexpr Duration own_grace = 5min;
   const ClockError error = server_clock_error(state);
   const Duration elapsed = state.now() - Time{} + age_error(state) + error.of_rate;
-  const bool has_grace = state.sees_inside && !is_like_kafka(state.scenario);
-  if (has_grace && elapsed < own_grace) return elapsed;
+  if (state.traits.doubts_wall_clock && elapsed < own_grace) return elapsed;
 
   const auto lag = state.longest_lags.find(topic);
-  const bool lags = lag != state.longest_lags.end() && keeps_timestamps(state, topic);
+  const bool lags = lag != state.longest_lags.end() && state.topics[topic].has_create_time;
   return elapsed + error.of_steps + (lags ? lag->second : Duration{});
 }
 
@@ -71,36 +58,11 @@ bool has_all_sizes(const RunState& state, checkers::PartitionIndex partition) {
 }  // namespace
 
 RetentionLimits retention_limits(const RunState& state, const std::string& topic) {
-  // Returns the strictest limit that the key has during the run, or -1 if it only has none.
-  const auto setting = [&](std::string_view key, std::string_view broker_key) {
-    std::optional<std::int64_t> strictest;
-    for (const std::string_view text : state.topic_values(topic, key, broker_key, "")) {
-      const std::optional<std::int64_t> value = integer_value<std::int64_t>(text);
-      if (value && (strictest.value_or(-1) < 0 || (*value >= 0 && *value < *strictest)))
-        strictest = value;
-    }
-    return strictest;
-  };
-  RetentionLimits limits;
-  if (std::ranges::all_of(
-          state.topic_values(topic, "cleanup.policy", "log.cleanup.policy", "delete"),
-          [](std::string_view policy) { return policy == "compact"; }))
-    return limits;
-  if (const auto bytes = setting("retention.bytes", "log.retention.bytes"); bytes >= 0)
-    limits.bytes = bytes;
-
-  const Duration reach = oldest_age(state, topic);
-  const std::pair<std::string_view, Duration> keys[] = {
-      {"log.retention.ms", 1ms}, {"log.retention.minutes", 1min}, {"log.retention.hours", 1h}};
-  for (const auto& [key, unit] : keys) {
-    const std::optional<std::int64_t> count = setting("retention.ms", key);
-    if (!count) continue;
-    if (*count >= 0 && *count <= reach / unit)
-      limits.age = std::min<Duration>(*count * unit, limits.age.value_or(Duration::max()));
-    // A key overrides the coarser ones only if it is in force from the start.
-    if (!topic_setting(state.scenario, topic, "retention.ms", key, "").empty()) break;
-  }
-  return limits;
+  const ResolvedTopic& resolved = state.topics[topic];
+  const bool is_reached =
+      resolved.retention_age && *resolved.retention_age <= oldest_age(state, topic);
+  return {.age = is_reached ? resolved.retention_age : std::nullopt,
+          .bytes = resolved.retention_bytes};
 }
 
 bool has_expired_below(const RunState& state, const TopicPartition& partition,
@@ -116,7 +78,7 @@ bool has_expired_below(const RunState& state, const TopicPartition& partition,
   const checkers::LogHistory& history = state.recorder.history();
   const auto index = history.find_partition(to_string(partition));
   const Time young_since = state.now() - *limits.age + age_error(state);
-  const bool has_old_stamps = keeps_timestamps(state, partition.topic);
+  const bool has_old_stamps = state.topics[partition.topic].has_create_time;
   const bool may_be_compacted = may_age_by_compaction(state, partition.topic);
   std::set<std::int64_t> later_keys;
   for (auto send = history.operations.rbegin();
@@ -147,7 +109,8 @@ void promise_retention(RunState& state, checkers::LogPromises& promises) {
     if (gap.empty() && limits.bytes && !has_all_sizes(state, policy.partition))
       gap = "transactions and retries without idempotence take space that no client sees";
     // In the simulator the log start moves on after the final read, over compacted records too.
-    if (gap.empty() && limits.age && state.sees_inside && compacts(state.scenario, partition.topic))
+    if (gap.empty() && limits.age && state.traits.reports_deletions &&
+        state.topics[partition.topic].compacts)
       continue;
     if (gap.empty() && limits.age && may_age_by_compaction(state, partition.topic))
       gap = "compaction may have left only the old timestamps of a segment";
@@ -155,8 +118,8 @@ void promise_retention(RunState& state, checkers::LogPromises& promises) {
       policy.deleted_below = requested;
       if (limits.age) policy.retention = *limits.age - age_error(state);
       policy.retention_bytes = limits.bytes;
-      policy.resets_to_start = !compacts(state.scenario, partition.topic);
-    } else if (!state.sees_inside || limits.age) {
+      policy.resets_to_start = !state.topics[partition.topic].compacts;
+    } else if (!state.traits.reports_deletions || limits.age) {
       state.run.result.exemptions.push_back({"retention of " + to_string(partition), gap});
     }
   }
@@ -172,10 +135,11 @@ void add_ages_and_sizes(const RunState& state, const checkers::LogPromises& prom
     if (policy.retention || policy.retention_bytes) limited.insert(policy.partition);
   }
   for (const auto& [index, partition] : history.topic_partitions) {
-    if (!state.longest_lags.contains(partition.topic) || !keeps_timestamps(state, partition.topic))
+    if (!state.longest_lags.contains(partition.topic) ||
+        !state.topics[partition.topic].has_create_time)
       continue;
     lagging.insert(index);
-    if (compacts(state.scenario, partition.topic)) limited.insert(index);
+    if (state.topics[partition.topic].compacts) limited.insert(index);
   }
   if (limited.empty()) return;
 

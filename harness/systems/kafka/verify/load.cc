@@ -58,11 +58,16 @@ Members members_of(const Plan& plan, std::string group) {
 
 }  // namespace
 
-KafkaSpec load_of(const Plan& plan) {
+KafkaSpec cluster_without_load() {
   KafkaSpec spec;
   // Only a sole broker promises to keep a record with acks=1, and more brokers may join.
   spec.cluster.brokers = {3, 3};
   spec.spare_last_copy = true;  // No client steps over a damaged record.
+  return spec;
+}
+
+KafkaSpec load_of(const Plan& plan) {
+  KafkaSpec spec = cluster_without_load();
   const auto add_topic = [&](const std::string& name, const char* reader, Isolation isolation) {
     spec.topics.push_back(
         {.name = name, .partitions = {plan.partitions, plan.partitions}, .config = {}});

@@ -7,6 +7,9 @@
 
 namespace faultline::harness::verify {
 
+/// Returns what the clients assume about any cluster. load_of() adds the topics and the clients.
+KafkaSpec cluster_without_load();
+
 /// Requires: the plan has its number of partitions.
 KafkaSpec load_of(const Plan& plan);
 

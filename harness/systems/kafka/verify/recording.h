@@ -49,9 +49,7 @@ class Recording final : public WorkloadState {
 
   /// Requires: all arguments outlive this object.
   Recording(Env& environment, const Plan& of_run, const Scenario& load)
-      : WorkloadState(load, environment.random, /*are_brokers_visible=*/false),
-        env(environment),
-        plan(of_run) {}
+      : WorkloadState(load, environment.random, BrokersOf::user), env(environment), plan(of_run) {}
 
   /// Returns the time in the history, which stays at zero until begin_load().
   Time now() const override { return began_ ? Time(env.clock.now() - *began_) : Time{}; }

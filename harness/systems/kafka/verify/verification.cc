@@ -27,7 +27,7 @@ constexpr std::size_t final_writers_max = 256;
 
 Scenario without_clients() {
   Scenario scenario;
-  scenario.spec = Spec(KafkaSpec());
+  scenario.spec = Spec(cluster_without_load());
   return scenario;
 }
 
@@ -55,6 +55,7 @@ client::ClientResult<std::size_t> Verification::connect() {
   if (plan_.replication_factor == 0)
     plan_.replication_factor = static_cast<std::int16_t>(std::min(count, usual_replicas));
   spec_of(load_) = load_of(plan_);
+  recording_.topics.reload();
   return metadata.brokers.size();
 }
 

@@ -185,8 +185,7 @@ class AdminLoad {
   }
 
   TopicPartition sample_partition() {
-    const std::vector<TopicPartition> partitions = state_.partitions_of({});
-    return actions_.pick(std::span<const TopicPartition>(partitions));
+    return actions_.pick(std::span<const TopicPartition>(state_.partitions_of({})));
   }
 
   Outcome delete_records() {
@@ -201,7 +200,7 @@ class AdminLoad {
   Outcome alter_config() {
     const std::string topic = sample_partition().topic;
     const std::int64_t bytes = actions_.between(segment_bytes_min, segment_bytes_max) +
-                               (has_program_brokers(state_.scenario) ? kafka_segment_bytes_min : 0);
+                               (state_.traits.has_large_segments ? kafka_segment_bytes_min : 0);
     const std::int64_t minimum = actions_.between(1, min_insync_max);
     std::vector<client::ConfigChange> changes{
         {.name = "segment.bytes", .value = std::to_string(bytes)}};

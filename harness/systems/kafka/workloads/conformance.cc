@@ -94,7 +94,7 @@ ClientResult<> ConformanceTest::eventually(std::string_view variant, std::string
                                            const std::function<ClientResult<bool>()>& has_happened,
                                            Duration timer) {
   const Duration within =
-      state.sees_inside ? promised_within : timer + state.scenario.liveness_bound;
+      state.traits.has_known_timers ? promised_within : timer + state.scenario.liveness_bound;
   for (Time give_up = no_deadline; env_.clock.now() < give_up;) {
     const ClientResult<bool> response = has_happened();
     if (!response && !response.error().retriable()) return response.error();
@@ -118,7 +118,7 @@ ClientResult<> ConformanceTest::create_topic(std::int32_t partitions,
                                              std::map<std::string, std::string> configs) {
   const auto replicas = static_cast<std::int16_t>(
       random.between(std::int64_t{1}, replication_of(state.scenario, Topic())));
-  state.made_topics[name] = configs;
+  state.topics.note_made(name, configs);
   return admin.create_topic({name, partitions, replicas, std::move(configs)},
                             after(env_.clock.now(), state.own_timeout()));
 }

@@ -51,7 +51,7 @@ ClientResult<> test_compaction(ConformanceTest& test) {
   const std::int64_t end = TRY(write_keys(test, "abcaBdcDz"));
   // Kafka never compacts its active segment, and begins another only when it appends.
   const auto is_compacted = [&](const std::string& keys) {
-    if (!has_program_brokers(test.state.scenario)) return keys == "acz";
+    if (test.state.traits.compacts_active_segment) return keys == "acz";
     static_cast<void>(test.write("z", "."));
     return keys.starts_with("acz") && keys.find_first_not_of('z', 2) == std::string::npos;
   };
@@ -62,7 +62,7 @@ ClientResult<> test_compaction(ConformanceTest& test) {
 
 // Kafka has no segments of less than 1 MiB, so the sizes of a test are in KiB there.
 std::size_t size_for(const ConformanceTest& test, std::size_t size) {
-  return has_program_brokers(test.state.scenario) ? size * 1024 : size;
+  return test.state.traits.has_large_segments ? size * 1024 : size;
 }
 
 // Tests the settings that postpone compaction.

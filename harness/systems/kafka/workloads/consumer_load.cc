@@ -5,7 +5,6 @@
 
 #include "broker/client/consumer/consumer.h"
 #include "harness/systems/kafka/spec/like.h"
-#include "harness/systems/kafka/spec/topic_settings.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {
@@ -56,9 +55,8 @@ class ConsumerLoad {
         node_, times_of(state_.scenario, Group()).request + spec_.max_wait);
     // An offset reset that the history does not record would look like lost records.
     config.offset_reset = client::OffsetReset::none;
-    const std::int64_t racks = state_.spec.cluster.racks.high;
-    if (racks > 0 && !is_like_kafka(state_.scenario))
-      config.rack = "rack-" + std::to_string(process_ % racks);
+    const std::int64_t racks = state_.traits.consumer_racks;
+    if (racks > 0) config.rack = "rack-" + std::to_string(process_ % racks);
     if (reads_committed()) config.isolation = client::Isolation::read_committed;
     config.fetch_bytes_min = static_cast<std::size_t>(spec_.min_bytes);
     config.fetch_bytes_max = static_cast<std::size_t>(spec_.max_bytes);
@@ -179,8 +177,8 @@ class ConsumerLoad {
     const auto offset =
         static_cast<std::int64_t>(sample % (static_cast<std::uint64_t>(*position) + 1));
     seek(partition, client::Position::offset(offset), offset);
-    const bool has_holes = compacts(state_.scenario, partition.topic) ||
-                           has_transactions(state_.scenario, partition.topic);
+    const ResolvedTopic& topic = state_.topics[partition.topic];
+    const bool has_holes = topic.compacts || topic.has_transactions;
     if (!has_holes) resumes_at_[partition] = offset;
   }
 

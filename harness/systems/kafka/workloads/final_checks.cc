@@ -8,8 +8,6 @@
 #include "broker/protocol/messages/fetch.h"
 #include "broker/protocol/messages/offset_for_leader_epoch.h"
 #include "harness/run/run.h"
-#include "harness/systems/kafka/spec/like.h"
-#include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
 
 namespace faultline::harness {
@@ -29,11 +27,9 @@ bool is_same(const ConsumerRecord& one, const ConsumerRecord& other) {
          client::text_of(one.value) == client::text_of(other.value);
 }
 
-// Kafka writes the start of a log to disk every log.flush.start.offset.checkpoint.interval.ms,
-// which is a minute, and when it shuts down.
 bool may_forget_log_start(const RunState& state) {
   const auto& faults = state.world.faults();
-  return !state.sees_inside && is_like_kafka(state.scenario) &&
+  return state.traits.may_forget_log_start &&
          faults.count_of(sim::FaultKind::kill) + faults.count_of(sim::FaultKind::crash) > 0;
 }
 
@@ -71,13 +67,13 @@ ClientResult<> FinalChecks::ask(const TopicPartition& partition, const Records& 
 
   // The remaining checks do not apply with transactions. The brokers' responses account for markers
   // and aborted records, which `records` omits.
-  if (has_transactions(state_.scenario, partition.topic)) return {};
+  if (state_.topics[partition.topic].has_transactions) return {};
   const auto asked = state_.deleted_below.find(partition);
   const std::int64_t deleted_below =
       std::max(first_value<std::int64_t>(counters::offset, 0),
                asked == state_.deleted_below.end() ? 0 : asked->second);
-  if (!compacts(state_.scenario, partition.topic)) state_.run.count(rule_sets::log_starts);
-  if (records.front().offset > deleted_below && !compacts(state_.scenario, partition.topic)) {
+  if (!state_.topics[partition.topic].compacts) state_.run.count(rule_sets::log_starts);
+  if (records.front().offset > deleted_below && !state_.topics[partition.topic].compacts) {
     add(checkers::anomaly::deleted_unasked, partition,
         say("the first record is at offset {}, and only what is below {} was to be deleted",
             Offset{records.front().offset}, Offset{deleted_below}));
@@ -86,7 +82,7 @@ ClientResult<> FinalChecks::ask(const TopicPartition& partition, const Records& 
   TRY(ask_by_time(partition, records));
   TRY(ask_for_epochs(partition, records));
   // Other brokers get the comparison of replicas, which reads all of each log.
-  if (state_.sees_inside) read_from_followers(partition, records);
+  if (state_.traits.has_watched_logs) read_from_followers(partition, records);
   return {};
 }
 
@@ -156,7 +152,7 @@ ClientResult<> FinalChecks::ask_for_epochs(const TopicPartition& partition,
     const auto next = std::ranges::lower_bound(records, end, {}, &ConsumerRecord::offset);
     const bool in_hole =
         next != records.end() && reply.end_offset > end && reply.end_offset <= next->offset;
-    const bool is_compacted_end = in_hole && compacts(state_.scenario, partition.topic);
+    const bool is_compacted_end = in_hole && state_.topics[partition.topic].compacts;
     if (reply.leader_epoch == epoch && (is_end || is_compacted_end)) continue;
     TRY(doubt(checkers::anomaly::wrong_epoch_end, partition,
               say("leader epoch {} ends at {}, and OffsetForLeaderEpoch returns epoch {}, {}",
@@ -206,7 +202,7 @@ void FinalChecks::read_from_followers(const TopicPartition& partition, const Rec
       if (same != records.end() && same->offset == record.offset && is_same(*same, record))
         continue;
       // Compaction has removed the record on the leader.
-      if (same->offset != record.offset && compacts(state_.scenario, partition.topic)) continue;
+      if (same->offset != record.offset && state_.topics[partition.topic].compacts) continue;
       add(checkers::anomaly::wrong_follower_read, partition,
           say("{}, which is in sync, returns another record at offset {} than the leader",
               checkers::part::Node{broker}, Offset{record.offset}));

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
 #include "runtime/sync.h"
@@ -19,13 +18,11 @@ constexpr Duration final_poll_wait = 200ms;
 constexpr std::size_t monitor_bytes = 16;
 
 // The read of each partition waits for the last fetch of the one before. So the more partitions
-// there are, the shorter is that fetch. With other brokers it costs real time.
+// there are, the shorter is that fetch.
 Duration final_fetch_wait(const WorkloadState& state) {
   constexpr Duration all_waits = 10s;
-  const Duration longest = state.sees_inside ? client::ConsumerConfig().fetch_wait_max : 10ms;
-  std::int64_t partitions = 0;
-  for (const Topic& topic : state.spec.topics) partitions += topic.partitions.high;
-  return partitions * longest <= all_waits ? longest : 1ms;
+  const Duration longest = state.traits.final_fetch_wait;
+  return std::ssize(state.partitions_of({})) * longest <= all_waits ? longest : 1ms;
 }
 
 client::ConsumerConfig final_consumer_config(const WorkloadState& state,
@@ -80,7 +77,7 @@ bool FinalReader::write(const TopicPartition& partition) {
       {state_.history_partition(partition), checkers::no_offset, value}};
   // In a compacted topic, the record gets a unique key.
   std::vector<checkers::RecordAttributes> attributes;
-  if (compacts(state_.scenario, partition.topic)) attributes.push_back({.key = -1 - value});
+  if (state_.topics[partition.topic].compacts) attributes.push_back({.key = -1 - value});
   const OperationId operation =
       state_.recorder.invoke_send(process_, state_.now(), records, attributes);
 
@@ -114,7 +111,7 @@ client::ClientResult<std::int64_t> FinalReader::end_of(const TopicPartition& par
         TRY(consumer_.end_offsets({partition}, after(env_.clock.now(), state_.attempt_timeout())));
     const std::int64_t end = ends.at(partition);
     if (end > written_.at(partition)) return end;
-    if (has_transactions(state_.scenario, partition.topic)) return held_back_at(partition, end);
+    if (state_.topics[partition.topic].has_transactions) return held_back_at(partition, end);
     if (env_.clock.now() >= give_up) {
       if (is_healed()) return end;
       return Error(Errc::timed_out, to_string(partition) + " ends at offset " +
@@ -139,7 +136,7 @@ client::ClientResult<std::int64_t> FinalReader::held_back_at(const TopicPartitio
 bool FinalReader::read(const TopicPartition& partition) {
   const checkers::PartitionIndex id = state_.history_partition(partition);
   const OperationId operation = state_.invoke_final_read(reading_process_, partition);
-  if (has_transactions(state_.scenario, partition.topic))
+  if (state_.topics[partition.topic].has_transactions)
     state_.recorder.set_read_committed(operation);
   const auto give_up = [&](const client::ClientError& error) {
     state_.fail_poll(operation, to_string(error));

@@ -46,10 +46,10 @@ class GroupLoad {
 
   // A fetch before each commit would often be the request that waits for a failing coordinator, in
   // place of the commit. A commit that was slow has probably met a fault, so it is always checked.
-  // A simulated Kafka shows what its usual clients see, and those do not read their commits back.
   bool reads_back() {
     const bool is_drawn = checks_.chance(checked_commits);
-    if (state_.sees_inside) return is_drawn && !is_like_kafka(state_.scenario);
+    if (state_.traits.read_back == ReadBack::never) return false;
+    if (state_.traits.read_back == ReadBack::at_random) return is_drawn;
     return is_drawn || was_slow_ || state_.checks_each_commit();
   }
 
@@ -80,7 +80,7 @@ class GroupLoad {
   // Returns the deadline for retrying a commit. The Java client's commitSync() retries for
   // default.api.timeout.ms, and librdkafka waits one session timeout for a coordinator.
   Time end_of_retries() const {
-    if (!is_like_kafka(state_.scenario) || commits_by_timer()) return clock_.now();
+    if (!state_.traits.has_java_clients || commits_by_timer()) return clock_.now();
     return spec_.library == ClientLibrary::java ? member_.deadline()
                                                 : after(clock_.now(), member_.times().session);
   }

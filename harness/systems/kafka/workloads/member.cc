@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <functional>
 
-#include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/listed_requests.h"
 #include "runtime/sync.h"
 
@@ -101,10 +100,8 @@ client::ConsumerConfig Member::consumer_config() const {
   if (reset) config.offset_reset = reset == StartAt::earliest ? earliest : latest;
   if (reads_committed()) config.isolation = client::Isolation::read_committed;
   config.fetch_wait_max = member_fetch_wait;
-  const std::int64_t racks = state_.spec.cluster.racks.high;
-  // Kafka's consumers read from leaders, unless both sides are set up for KIP-392.
-  if (racks > 0 && !is_like_kafka(state_.scenario))
-    config.rack = "rack-" + std::to_string(life_.index % racks);
+  const std::int64_t racks = state_.traits.consumer_racks;
+  if (racks > 0) config.rack = "rack-" + std::to_string(life_.index % racks);
   return config;
 }
 
@@ -117,7 +114,7 @@ client::GroupConfig Member::sample_config() {
   config.heartbeat_interval = times_.heartbeat;
   config.rebalance_timeout = times_.rebalance;
   config.poll_interval_max = times_.max_poll;
-  if (is_like_kafka(state_.scenario)) {
+  if (state_.traits.has_java_clients) {
     using enum client::WithoutCoordinator;
     config.without_coordinator =
         spec_.library == ClientLibrary::java ? follows_no_new_leader : ends_session;
@@ -180,7 +177,7 @@ void Member::stay(const Work& work) {
 }
 
 Time Member::deadline() const {
-  const Duration longest = is_like_kafka(state_.scenario) ? std::max(java_call_time, times_.request)
+  const Duration longest = state_.traits.has_java_clients ? std::max(java_call_time, times_.request)
                                                           : times_.request * requests_of_a_call;
   return after(env_.clock.now(), longest);
 }
@@ -250,7 +247,7 @@ client::ClientResult<client::Positions> Member::find_positions(
     // if a group has lost its offsets, and to a partition that was added while the group ran.
     const bool resets = !offsets.contains(partition) &&
                         (state_.groups.ever_committed.contains({spec_.name, partition}) ||
-                         added_at(state_.scenario, partition).has_value());
+                         state_.topics[partition.topic].added_at(partition.partition).has_value());
     const bool jumps = resets && reset_of(state_.scenario, spec_) == StartAt::latest;
     positions[partition] =
         jumps ? client::Position::latest() : client::Position::offset(offsets[partition]);
@@ -272,7 +269,7 @@ void Member::recover(const client::PartitionError& failed) {
     if (!starts) return;
     // A seek to the same position makes the consumer accept a log that has lost records.
     const bool may_be_truncated =
-        !state_.sees_inside && failed.error.code == ErrorCode::offset_out_of_range;
+        !state_.traits.has_watched_logs && failed.error.code == ErrorCode::offset_out_of_range;
     if (starts->at(failed.partition) <= failed.position && !may_be_truncated) return;
     next = std::max(starts->at(failed.partition), failed.position);
   }

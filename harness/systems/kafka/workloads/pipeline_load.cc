@@ -5,7 +5,6 @@
 
 #include "broker/client/producer/transactional_producer.h"
 #include "broker/protocol/partitioner.h"
-#include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/member.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
@@ -67,7 +66,7 @@ class PipelineLoad {
     // thousands of records would not keep up with such batches.
     const std::int64_t wanted = std::clamp<std::int64_t>(spec_.batch, 1024, 16384);
     config.batch_bytes =
-        static_cast<std::size_t>(std::min(wanted, batch_limit(state_.scenario, spec_.to)));
+        static_cast<std::size_t>(std::min(wanted, state_.topics[spec_.to].batch_limit));
     config.delivery_timeout = config.block_max =
         std::max(member_.times().delivery, member_.times().request);
     return config;

@@ -10,7 +10,6 @@
 #include "broker/client/producer/transactional_producer.h"
 #include "broker/protocol/partitioner.h"
 #include "harness/systems/kafka/spec/like.h"
-#include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
 #include "runtime/sync.h"
@@ -45,7 +44,7 @@ class ProducerLoad {
         times_(times_of(state.scenario, spec)),
         partitions_(state.partitions_of(spec.topics)),
         compacted_(std::ranges::any_of(
-            partitions_, [&](const auto& one) { return compacts(state.scenario, one.topic); })),
+            partitions_, [&](const auto& one) { return state.topics[one.topic].compacts; })),
         pauses_(stream("pause")),
         batches_(stream("batch")),
         targets_(stream("target")),
@@ -134,7 +133,7 @@ class ProducerLoad {
   // Returns whether an acknowledgement guarantees that the record is kept. With acks=1, that holds
   // only for a single broker, because a cluster may lose the record in a leader change.
   bool promises() const {
-    return spec_.acks == Acks::all || (spec_.acks == Acks::leader && !is_cluster(state_.scenario));
+    return spec_.acks == Acks::all || (spec_.acks == Acks::leader && state_.traits.is_sole_broker);
   }
 
   client::ProducerConfig config_for(Codec codec) {
@@ -163,7 +162,7 @@ class ProducerLoad {
     const std::int64_t batch_bytes =
         spec_.in_flight > 1 ? value_bytes : spec_.batch.high * (value_bytes + record_overhead_max);
     // A producer that lingers collects the records of several sends, up to Kafka's batch.size.
-    const bool collects = times.linger > 0s || spec_.rate > 0 || is_like_kafka(state_.scenario);
+    const bool collects = times.linger > 0s || spec_.rate > 0 || state_.traits.has_java_clients;
     const std::int64_t record_bytes = value_bytes + record_overhead_max;
     config.batch_bytes = std::max(static_cast<std::size_t>(std::min(batch_bytes, largest_batch())),
                                   collects ? config.batch_bytes : 0);
@@ -183,7 +182,7 @@ class ProducerLoad {
     std::int64_t limit = 32 << 20;
     for (const Topic& topic : state_.spec.topics) {
       if (writes_to(spec_, topic.name))
-        limit = std::min(limit, message_limit(state_.scenario, topic.name));
+        limit = std::min(limit, state_.topics[topic.name].message_limit);
     }
     return std::max(usual, limit - limit / 16);
   }
@@ -213,19 +212,17 @@ class ProducerLoad {
     const TopicPartition& any = spec_.rate > 0
                                     ? partitions_[turn_]
                                     : targets_.pick(std::span<const TopicPartition>(partitions_));
+    const ResolvedTopic& topic = state_.topics[any.topic];
     if (spec_.keys == 0) {
       const bool exists =
-          state_.since_begin() - Time{} >= added_at(state_.scenario, any).value_or(Duration::min());
+          state_.since_begin() - Time{} >= topic.added_at(any.partition).value_or(Duration::min());
       return {.partition = {any.topic, exists ? any.partition : 0}, .key = {}};
     }
     const auto number =
         static_cast<std::int64_t>(targets_.below(static_cast<std::uint64_t>(spec_.keys)));
     const Slice key = Slice::copy_of("key-" + std::to_string(number));
-    const auto count = std::count_if(partitions_.begin(), partitions_.end(),
-                                     [&](const auto& p) { return p.topic == any.topic; });
-    return {{any.topic, protocol::partition_of_key(key.bytes(), static_cast<std::int32_t>(count))},
-            key,
-            number};
+
+    return {{any.topic, protocol::partition_of_key(key.bytes(), topic.partitions)}, key, number};
   }
 
   Sent send_batch() {

@@ -6,7 +6,6 @@
 #include "broker/client/consumer/fetched.h"
 #include "broker/client/offsets.h"
 #include "broker/protocol/messages/fetch.h"
-#include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/subjects.h"
 #include "runtime/sync.h"
 
@@ -119,7 +118,7 @@ class ReplicaComparison {
   // Replicas compact at different times, so then only the records that both have must be equal.
   void compare_with(std::int32_t leader, const ReplicaRecords& leaders, std::int32_t follower,
                     const ReplicaRecords& followers) {
-    const bool may_lack = compacts(state_.scenario, partition_.topic);
+    const bool may_lack = state_.topics[partition_.topic].compacts;
     state_.run.count(compared_records, followers.size());
     std::optional<std::int64_t> first;
     for (const auto& [one, other] : {std::pair(&leaders, &followers), {&followers, &leaders}}) {

@@ -103,8 +103,7 @@ void ScenarioClients::start() {
 
 bool ScenarioClients::create_topics() {
   run_.world.restart(setup_, Duration{});
-  const Duration registration =
-      has_program_brokers(run_.scenario) ? state_.spec.cluster.program.ready.within : 0s;
+  const Duration registration = state_.traits.registration_time.value_or(0s);
   // Each topic has the whole bound, because they are made one after the other.
   const Duration bound = registration + catch_up_bound(run_.scenario);
   set_up_.stepped_at = state_.now();
@@ -176,7 +175,7 @@ bool ScenarioClients::drain_share_groups() {
   state_.groups.are_shares_draining = true;
   Duration longest{};
   for (const ShareGroup& spec : state_.spec.share_groups)
-    longest = std::max(longest, drain_timeout(run_.scenario, spec));
+    longest = std::max(longest, drain_timeout(state_, spec));
 
   // A backlog may take any time, as long as a group's start offsets rise.
   const Duration bound = longest + catch_up_bound(run_.scenario);

@@ -11,7 +11,6 @@
 #include "harness/programs/program_node.h"
 #include "harness/run/run.h"
 #include "harness/systems/kafka/shares/share_load.h"
-#include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/topics/retained_topics.h"
 #include "harness/systems/kafka/workloads/final_checks.h"
 #include "harness/systems/kafka/workloads/final_reader.h"
@@ -107,14 +106,14 @@ class CheckingReader final : public FinalReader {
   // Identifies the log that is being read, because the rules of compaction hold for one copy of it.
   // Returns nothing for other topics.
   std::vector<ServedLog> compacted_copy(const TopicPartition& partition) const {
-    if (!compacts(state_.scenario, partition.topic)) return {};
+    if (!state_.topics[partition.topic].compacts) return {};
     return state_.view->served_logs(partition);
   }
 
   // RetentionMonitor hears each deletion of a simulated broker. Other brokers are asked for their
   // log start, and the history has to justify it.
   client::ClientResult<> note_log_start(const TopicPartition& partition) {
-    if (state_.sees_inside) return {};
+    if (state_.traits.reports_deletions) return {};
     const RetentionLimits limits = retention_limits(state_, partition.topic);
     if (!limits.age && !limits.bytes) return {};
 
@@ -210,7 +209,7 @@ bool set_up_share_group(Env& env, RunState& state, client::Admin& admin, const S
     wanted.configs = {{"errors.deadletterqueue.group.enable", "true"},
                       {"retention.ms", "-1"},
                       {"retention.bytes", "-1"}};
-    state.made_topics[wanted.name] = wanted.configs;
+    state.topics.note_made(wanted.name, wanted.configs);
     if (!retry_until_done(env, state, wish,
                           [&](Time deadline) { return admin.create_topic(wanted, deadline); }))
       return false;
@@ -255,7 +254,7 @@ void note_ids(RunState& state, const client::Metadata& told) {
 bool await_brokers(Env& env, RunState& state, client::Cluster& cluster) {
   const std::int64_t wanted = state.spec.cluster.brokers.high;
   std::optional<std::int64_t> listed;
-  const Time deadline = after(env.clock.now(), state.spec.cluster.program.ready.within);
+  const Time deadline = after(env.clock.now(), *state.traits.registration_time);
   do {
     const auto told = cluster.describe(std::vector<std::string>(), deadline);
     if (!told) continue;
@@ -277,7 +276,7 @@ void run_setup(Env& env, RunState& state, SetUpProgress& progress) {
   state.wall_at_zero = env.clock.wall_now() - state.now().time_since_epoch();
 
   client::Admin admin(env, state.cluster_config("setup", state.own_timeout()));
-  if (has_program_brokers(state.scenario) && !await_brokers(env, state, admin.cluster())) return;
+  if (state.traits.registration_time && !await_brokers(env, state, admin.cluster())) return;
   for (const Topic& topic : state.spec.topics) {
     const client::NewTopic wanted = new_topic(state.scenario, topic);
     const AdminRequest wish{"setup", "create " + topic.name,

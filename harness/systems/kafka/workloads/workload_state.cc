@@ -14,15 +14,16 @@ checkers::Outcome history_outcome(const client::ClientResult<>& result) {
   return result.error().definite ? checkers::Outcome::fail : checkers::Outcome::indefinite;
 }
 
-WorkloadState::WorkloadState(const Scenario& sampled, RandomSource random, bool are_brokers_visible)
+WorkloadState::WorkloadState(const Scenario& sampled, RandomSource random, BrokersOf owner)
     : scenario(sampled),
       spec(spec_of(sampled)),
-      sees_inside(are_brokers_visible),
+      traits(traits_of(sampled, owner)),
+      topics(sampled),
       random_(random) {}
 
 std::optional<std::int16_t> WorkloadState::transaction_version(const Pipeline& pipeline,
                                                                RandomStream random) const {
-  if (pipeline.versions.empty() && !sees_inside && spec.like != Like::kafka_3) return std::nullopt;
+  if (pipeline.versions.empty() && traits.negotiates_transaction_version) return std::nullopt;
   const std::vector<std::int64_t> versions = transaction_versions_of(scenario, pipeline);
   return static_cast<std::int16_t>(random.pick(std::span<const std::int64_t>(versions)));
 }
@@ -44,7 +45,7 @@ checkers::LogRecord WorkloadState::history_record(const client::ConsumerRecord& 
   const Bytes payload = payload_of(record);
   // Only the topic's settings excuse another timestamp than the producer's.
   const bool is_restamped =
-      record.timestamp_is_append_time && has_append_time(scenario, record.partition.topic);
+      record.timestamp_is_append_time && topics[record.partition.topic].has_append_time;
   const std::optional<std::int64_t> number =
       is_as_labelled(record, is_restamped) ? read_payload(payload) : std::nullopt;
   const checkers::PartitionIndex partition = history_partition(record.partition, record.topic_id);
@@ -81,18 +82,6 @@ std::int32_t WorkloadState::new_process(const std::string& client) {
 
 void WorkloadState::name_sender(std::uint32_t number, const std::string& client) {
   recorder.names().senders[record_number(number, 0)] = client;
-}
-
-std::vector<TopicPartition> WorkloadState::partitions_of(
-    const std::vector<std::string>& topics) const {
-  std::vector<TopicPartition> partitions;
-  for (const Topic& topic : spec_of(scenario).topics) {
-    if (!topics.empty() && std::find(topics.begin(), topics.end(), topic.name) == topics.end())
-      continue;
-    for (std::int64_t i = 0; i < topic.partitions.high; ++i)
-      partitions.push_back({topic.name, static_cast<std::int32_t>(i)});
-  }
-  return partitions;
 }
 
 void WorkloadState::note_timestamp(std::int64_t number, const std::string& topic,

@@ -22,8 +22,10 @@
 #include "broker/protocol/api.h"
 #include "checkers/history.h"
 #include "checkers/log/reset_to_end.h"
+#include "harness/systems/kafka/cluster/traits.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/topics/remade_topics.h"
+#include "harness/systems/kafka/topics/topic_table.h"
 #include "harness/systems/kafka/workloads/group_ledger.h"
 
 namespace faultline::harness {
@@ -39,7 +41,7 @@ checkers::Outcome history_outcome(const client::ClientResult<>& result);
 class WorkloadState {
  public:
   /// Requires: `sampled` outlives this.
-  WorkloadState(const Scenario& sampled, RandomSource random, bool are_brokers_visible);
+  WorkloadState(const Scenario& sampled, RandomSource random, BrokersOf owner);
   virtual ~WorkloadState() = default;
 
   // --- time ---
@@ -73,8 +75,10 @@ class WorkloadState {
   /// Returns the transaction version of one process, or nothing for that of the cluster.
   std::optional<std::int16_t> transaction_version(const Pipeline& pipeline,
                                                   RandomStream random) const;
-  /// Returns all partitions of `topics`, in order. An empty list selects all topics.
-  std::vector<TopicPartition> partitions_of(const std::vector<std::string>& topics) const;
+  /// Returns all partitions of these topics, in order. An empty list selects all topics.
+  const std::vector<TopicPartition>& partitions_of(const std::vector<std::string>& names) const {
+    return topics.partitions_of(names);
+  }
 
   // --- errors ---
 
@@ -143,10 +147,10 @@ class WorkloadState {
   // These members never change.
   const Scenario& scenario;
   const KafkaSpec& spec;
-  /// Whether the brokers are our own, in the simulator, so that their memory can be read.
-  const bool sees_inside;
+  const ClusterTraits traits;
 
   // These members change, and exist only in memory.
+  TopicTable topics;
   checkers::HistoryRecorder recorder;
   GroupLedger groups;
   std::map<TopicPartition, checkers::PartitionIndex> partition_ids;

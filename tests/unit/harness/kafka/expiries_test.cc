@@ -177,7 +177,7 @@ TEST_CASE("expiries: only compaction with old timestamps exempts a log from its 
     settings.emplace_back("topic[0].config.message.timestamp.type='LogAppendTime'");
   ExpiringRun run(settings);
   RunState& state = run.bare.state;
-  REQUIRE_FALSE(state.sees_inside);
+  REQUIRE_FALSE(state.traits.reports_deletions);
   state.wall_at_zero = WallTime{};
   run.world.run_for(20s);
   state.note_timestamp(1, "t", WallTime{} + (has_old_stamp ? 5s : 20s));

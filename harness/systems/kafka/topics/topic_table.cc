@@ -1,0 +1,38 @@
+#include "harness/systems/kafka/topics/topic_table.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+namespace faultline::harness {
+
+const ResolvedTopic& TopicTable::operator[](std::string_view topic) const {
+  if (const auto known = resolved_.find(topic); known != resolved_.end()) return known->second;
+  const auto made = made_.find(topic);
+  const MadeSettings* const settings = made == made_.end() ? nullptr : &made->second;
+  return resolved_[std::string(topic)] = resolve_topic(scenario_, topic, settings);
+}
+
+const std::vector<TopicPartition>& TopicTable::partitions_of(
+    const std::vector<std::string>& topics) const {
+  const auto [entry, is_new] = partitions_.try_emplace(topics);
+  if (!is_new) return entry->second;
+  for (const Topic& topic : spec_of(scenario_).topics) {
+    if (!topics.empty() && !std::ranges::contains(topics, topic.name)) continue;
+    for (std::int32_t i = 0; i < topic.partitions.high; ++i)
+      entry->second.push_back({topic.name, i});
+  }
+  return entry->second;
+}
+
+void TopicTable::note_made(const std::string& topic, MadeSettings settings) {
+  const MadeSettings& kept = made_[topic] = std::move(settings);
+  resolved_[topic] = resolve_topic(scenario_, topic, &kept);
+}
+
+void TopicTable::reload() {
+  resolved_.clear();
+  partitions_.clear();
+}
+
+}  // namespace faultline::harness
