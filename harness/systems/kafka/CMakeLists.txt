@@ -1,6 +1,6 @@
 # Only Kafka's protocol. DEPS has none of the broker's insides, such as log, replica or node.
 faultline_component(kafka
-  SUBFOLDERS . cluster topics spec workloads scripts shares
+  SUBFOLDERS . cluster topics spec clients workloads scripts shares
   COLD system.cc cluster/*.cc workloads/access_load.cc workloads/conformance*.cc scripts/*.cc
     spec/checks.cc spec/sampling.cc spec/group_checks.cc spec/hunting.cc spec/keys.cc
     spec/difference*.cc spec/exposure.cc

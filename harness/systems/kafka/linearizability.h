@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "checkers/log/check_log.h"
+#include "harness/systems/kafka/clients/end_reader.h"
 #include "harness/systems/kafka/run_state.h"
-#include "harness/systems/kafka/workloads/end_reader.h"
 
 namespace faultline::harness {
 

@@ -6,12 +6,12 @@
 #include <fmt/format.h>
 #include "broker/client/connection.h"
 #include "harness/run/client_pause.h"
+#include "harness/systems/kafka/clients/old_versions.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
 #include "harness/systems/kafka/error_causes.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/subjects.h"
-#include "harness/systems/kafka/workloads/old_versions.h"
 
 namespace faultline::harness {
 

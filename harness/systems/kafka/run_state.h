@@ -19,11 +19,11 @@
 #include "checkers/finding_list.h"
 #include "harness/run/run.h"
 #include "harness/systems/kafka/client_past.h"
+#include "harness/systems/kafka/clients/workload_state.h"
 #include "harness/systems/kafka/cluster/cluster_view.h"
 #include "harness/systems/kafka/rule_sets.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/topics/setting_changes.h"
-#include "harness/systems/kafka/workloads/workload_state.h"
 #include "sim/world.h"
 
 namespace faultline::harness {

@@ -2,13 +2,13 @@
 // target, and the servers' files.
 #include <algorithm>
 
+#include "harness/systems/kafka/clients/end_reader.h"
 #include "harness/systems/kafka/cluster/capabilities.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/cluster/protocol_view.h"
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/system.h"
-#include "harness/systems/kafka/workloads/end_reader.h"
 
 namespace faultline::harness {
 namespace {

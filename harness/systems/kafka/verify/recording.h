@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
+#include "harness/systems/kafka/clients/end_reader.h"
+#include "harness/systems/kafka/clients/workload_state.h"
 #include "harness/systems/kafka/verify/plan.h"
-#include "harness/systems/kafka/workloads/end_reader.h"
-#include "harness/systems/kafka/workloads/workload_state.h"
 #include "runtime/env.h"
 
 namespace faultline::harness::verify {

@@ -5,12 +5,12 @@
 #include <algorithm>
 
 #include "broker/client/admin/admin_groups.h"
+#include "harness/systems/kafka/clients/consumer_load.h"
+#include "harness/systems/kafka/clients/final_reader.h"
+#include "harness/systems/kafka/clients/group_load.h"
+#include "harness/systems/kafka/clients/pipeline_load.h"
+#include "harness/systems/kafka/clients/producer_load.h"
 #include "harness/systems/kafka/verify/load.h"
-#include "harness/systems/kafka/workloads/consumer_load.h"
-#include "harness/systems/kafka/workloads/final_reader.h"
-#include "harness/systems/kafka/workloads/group_load.h"
-#include "harness/systems/kafka/workloads/pipeline_load.h"
-#include "harness/systems/kafka/workloads/producer_load.h"
 
 namespace faultline::harness::verify {
 namespace {

@@ -2,15 +2,15 @@
 
 #include <algorithm>
 
+#include "harness/systems/kafka/clients/consumer_load.h"
+#include "harness/systems/kafka/clients/group_load.h"
+#include "harness/systems/kafka/clients/pipeline_load.h"
+#include "harness/systems/kafka/clients/producer_load.h"
 #include "harness/systems/kafka/linearizability.h"
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/workloads/action_load.h"
 #include "harness/systems/kafka/workloads/admin_load.h"
-#include "harness/systems/kafka/workloads/consumer_load.h"
-#include "harness/systems/kafka/workloads/group_load.h"
-#include "harness/systems/kafka/workloads/pipeline_load.h"
-#include "harness/systems/kafka/workloads/producer_load.h"
 
 namespace faultline::harness {
 namespace {

@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
+#include "harness/systems/kafka/clients/end_reader.h"
 #include "harness/systems/kafka/liveness_failure.h"
-#include "harness/systems/kafka/workloads/end_reader.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
 
 namespace faultline::harness {

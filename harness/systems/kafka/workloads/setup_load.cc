@@ -10,10 +10,10 @@
 #include "broker/client/admin/admin.h"
 #include "harness/programs/program_node.h"
 #include "harness/run/run.h"
+#include "harness/systems/kafka/clients/final_reader.h"
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/topics/retained_topics.h"
 #include "harness/systems/kafka/workloads/final_checks.h"
-#include "harness/systems/kafka/workloads/final_reader.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {

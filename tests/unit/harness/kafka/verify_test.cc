@@ -4,9 +4,9 @@
 #include "catch2.h"
 #include "checkers/log/check_log.h"
 #include "cluster_world.h"
+#include "harness/systems/kafka/clients/final_reader.h"
 #include "harness/systems/kafka/verify/outages.h"
 #include "harness/systems/kafka/verify/verification.h"
-#include "harness/systems/kafka/workloads/final_reader.h"
 
 using namespace faultline;
 using namespace faultline::harness;

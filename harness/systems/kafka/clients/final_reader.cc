@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/workloads/final_reader.h"
+#include "harness/systems/kafka/clients/final_reader.h"
 
 #include <algorithm>
 

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "broker/client/config.h"
-#include "harness/systems/kafka/workloads/workload_state.h"
+#include "harness/systems/kafka/clients/workload_state.h"
 #include "runtime/env.h"
 
 namespace faultline::harness {

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "broker/client/consumer/group_consumer.h"
+#include "harness/systems/kafka/clients/workload_state.h"
 #include "harness/systems/kafka/spec/like.h"
-#include "harness/systems/kafka/workloads/workload_state.h"
 
 namespace faultline::harness {
 

@@ -1,11 +1,11 @@
-#include "harness/systems/kafka/workloads/pipeline_load.h"
+#include "harness/systems/kafka/clients/pipeline_load.h"
 
 #include <algorithm>
 #include <memory>
 
 #include "broker/client/producer/transactional_producer.h"
 #include "broker/protocol/partitioner.h"
-#include "harness/systems/kafka/workloads/member.h"
+#include "harness/systems/kafka/clients/member.h"
 #include "harness/systems/kafka/workloads/payload.h"
 #include "harness/systems/kafka/workloads/record_number.h"
 

@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/workloads/member.h"
+#include "harness/systems/kafka/clients/member.h"
 
 #include <algorithm>
 #include <functional>

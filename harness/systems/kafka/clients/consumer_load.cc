@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/workloads/consumer_load.h"
+#include "harness/systems/kafka/clients/consumer_load.h"
 
 #include <map>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/workloads/old_versions.h"
+#include "harness/systems/kafka/clients/old_versions.h"
 
 #include <array>
 

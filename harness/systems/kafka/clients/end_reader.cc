@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/workloads/end_reader.h"
+#include "harness/systems/kafka/clients/end_reader.h"
 
 #include <algorithm>
 #include <tuple>

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/systems/kafka/workloads/workload_state.h"
+#include "harness/systems/kafka/clients/workload_state.h"
 #include "runtime/env.h"
 
 namespace faultline::harness {

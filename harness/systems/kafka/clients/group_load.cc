@@ -1,6 +1,6 @@
-#include "harness/systems/kafka/workloads/group_load.h"
+#include "harness/systems/kafka/clients/group_load.h"
 
-#include "harness/systems/kafka/workloads/member.h"
+#include "harness/systems/kafka/clients/member.h"
 
 namespace faultline::harness {
 namespace {

@@ -7,7 +7,7 @@
 // process has ended.
 #pragma once
 
-#include "harness/systems/kafka/workloads/workload_state.h"
+#include "harness/systems/kafka/clients/workload_state.h"
 #include "runtime/env.h"
 
 namespace faultline::harness {

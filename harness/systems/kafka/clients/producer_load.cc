@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/workloads/producer_load.h"
+#include "harness/systems/kafka/clients/producer_load.h"
 
 #include <algorithm>
 #include <deque>

@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/workloads/workload_state.h"
+#include "harness/systems/kafka/clients/workload_state.h"
 
 #include <algorithm>
 

@@ -12,7 +12,7 @@
 
 #include "broker/client/consumer/consumer.h"
 #include "broker/client/producer/producer.h"
-#include "harness/systems/kafka/workloads/workload_state.h"
+#include "harness/systems/kafka/clients/workload_state.h"
 
 namespace faultline::harness {
 
