@@ -100,7 +100,8 @@ class EnsembleDeployment final : public Deployment {
   }
 
   NodeNames resolve(std::string_view word) const override {
-    if (word == role::lock_holder) return {state_.lock_holders.begin(), state_.lock_holders.end()};
+    if (word == role::lock_holder)
+      return {state_.lock.holders().begin(), state_.lock.holders().end()};
     const ServerHost* const leading = leader();
     const ServerHost* found = word == role::leader ? leading : nullptr;
     for (const ServerHost& host : hosts_) {
@@ -144,9 +145,9 @@ class EnsembleDeployment final : public Deployment {
     std::vector<reports::Row> rows;
     for (const ServerHost& host : hosts_) rows.push_back({host.name(), role_of(host)});
     if (has(Workload::lock))
-      rows.push_back({"lock", fmt::format("{} believe to hold it", state_.lock_holders.size())});
+      rows.push_back({"lock", fmt::format("{} believe to hold it", state_.lock.holders().size())});
     if (has(Workload::election))
-      rows.push_back({"election", fmt::format("{} believe to lead", state_.elected.size())});
+      rows.push_back({"election", fmt::format("{} believe to lead", state_.election.leaders())});
     return rows;
   }
 

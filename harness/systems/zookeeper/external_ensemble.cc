@@ -60,7 +60,8 @@ class ExternalEnsemble final : public Deployment {
   }
 
   NodeNames resolve(std::string_view word) const override {
-    if (word == role::lock_holder) return {state_.lock_holders.begin(), state_.lock_holders.end()};
+    if (word == role::lock_holder)
+      return {state_.lock.holders().begin(), state_.lock.holders().end()};
     if (word == role::leader) return leader().empty() ? NodeNames() : NodeNames{leader()};
     for (const auto& [server, mode] : modes_) {
       if (!mode.empty() && server != leader()) return {server};

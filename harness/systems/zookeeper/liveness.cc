@@ -24,14 +24,10 @@ std::string stuck_client(const RunState& state, Time since) {
 }
 
 std::string false_belief(const RunState& state) {
-  if (has_workload(state.spec, Workload::election) && state.elected.size() != 1)
-    return fmt::format("{} clients believe that they lead", state.elected.size());
-  std::vector<std::string> services;
-  for (const auto& [client, name] : state.registered_as) services.push_back(name);
+  if (has_workload(state.spec, Workload::election) && state.election.leaders() != 1)
+    return fmt::format("{} clients believe that they lead", state.election.leaders());
   for (const ClientSpec& client : state.spec.clients) {
-    if (client.workload != Workload::discovery) continue;
-    const auto list = state.discovered.find(client.name);
-    if (list == state.discovered.end() || !std::ranges::is_permutation(list->second, services))
+    if (client.workload == Workload::discovery && !state.registry.is_known_to(client.name))
       return client.name + " has a wrong list of services";
   }
   return {};

@@ -47,28 +47,28 @@ Result<Worker::Hold> Worker::acquire(const std::string& parent) {
 /// when its write reaches the resource.
 Result<> Worker::use_lock() {
   const Hold hold = TRY(acquire("/lock"));
-  state_.lock_holders.insert(spec_.name);
+  state_.lock.note_holder(spec_.name);
 
   for (int writes = 0; writes < 3 && session_.client().is_connected(); ++writes) {
     TRY(pause());
-    const bool is_accepted = !spec_.fencing || hold.token >= state_.highest_token;
+    const bool is_accepted = state_.lock.accepts(hold.token, spec_.fencing);
     const std::string text =
         spec_.fencing ? "a write to the resource with token " + zookeeper::hex(hold.token)
                       : "a write to the resource";
     const std::uint32_t operation = session_.add_operation(
         text, hold.path, is_accepted ? checkers::Outcome::ok : checkers::Outcome::fail);
     if (!is_accepted) {
-      ++state_.fenced_writes;
+      state_.lock.note_refusal();
       break;
     }
 
-    state_.highest_token = std::max(state_.highest_token, hold.token);
+    state_.lock.note_write(hold.token);
     state_.history.guarded_writes.push_back(
         {spec_.name, hold.path, hold.acquired, operation, state_.now()});
     done();
   }
 
-  state_.lock_holders.erase(spec_.name);
+  state_.lock.forget(spec_.name);
   TRY(retry({.code = OpCode::remove, .path = hold.path}));
   return {};
 }
@@ -77,7 +77,7 @@ Result<> Worker::use_lock() {
 /// that also checks the leader's znode, so it fails once the leadership is lost.
 Result<> Worker::lead() {
   const Hold hold = TRY(acquire("/election"));
-  state_.elected.insert(spec_.name);
+  state_.election.note_leader(spec_.name);
   while (state_.run.is_over() || !random_.chance({1, mean_steps_per_session})) {
     const Response written = TRY(
         call({.operation = {.code = OpCode::multi},
@@ -88,7 +88,7 @@ Result<> Worker::lead() {
                                                written.zxid});
     TRY(pause());
   }
-  state_.elected.erase(spec_.name);
+  state_.election.forget(spec_.name);
   TRY(retry({.code = OpCode::close}));
   return Error(Errc::closed);
 }
@@ -99,15 +99,16 @@ Result<> Worker::discover() {
   const std::string name =
       fmt::format("{}-{:x}", spec_.name, session_.client().session() & 0xffffff);
   TRY(retry(creation("/services/" + name, CreateMode::ephemeral)));
-  state_.registered_as[spec_.name] = name;
+  state_.registry.note_registration(spec_.name, name);
 
   const Time leave_at =
       after(env_.clock.now(),
             random_.exponential(mean_steps_per_session * (spec_.every.low + spec_.every.high) / 2));
   for (Result<> woken; woken;) {
     const std::int64_t events = session_.event_count();
-    state_.discovered[spec_.name] =
-        TRY(retry({.code = OpCode::get_children2, .path = "/services", .watch = true})).names;
+    Response listed =
+        TRY(retry({.code = OpCode::get_children2, .path = "/services", .watch = true}));
+    state_.registry.note_list(spec_.name, std::move(listed.names));
     woken = await_event(events, leave_at);
     if (!woken && woken.error() == Errc::timed_out && state_.run.is_over())
       woken = await_event(events);

@@ -75,7 +75,7 @@ void RunState::report_sessions() {
                                                {"expiries", "sessions expired", expiries}});
   if (has_workload(spec, Workload::lock))
     result.metrics.push_back(
-        {"fenced_writes", "writes of former lock holders refused", fenced_writes});
+        {"fenced_writes", "writes of former lock holders refused", lock.refused_writes()});
 }
 
 }  // namespace faultline::harness::zk

@@ -9,6 +9,7 @@
 
 #include "checkers/coordination/history.h"
 #include "harness/run/linearizable_history.h"
+#include "harness/systems/zookeeper/recipe_states.h"
 #include "harness/systems/zookeeper/spec.h"
 #include "reports/html/log_recorder.h"
 
@@ -48,19 +49,16 @@ struct RunState {
   std::int64_t last_value = 0;  // Each write uses a new value.
   /// The time at which the quorum last opened or resumed each session.
   std::map<coordination::SessionId, Time> bound_at;
-  coordination::Zxid highest_token = 0;  // The highest token that the locked resource has seen.
-  std::uint64_t fenced_writes = 0;  // The number of writes that the locked resource has refused.
-  bool has_refused_write = false;   // Whether a server has refused a write for lack of space.
+  bool has_refused_write = false;  // Whether a server has refused a write for lack of space.
 
   // What the running clients believe, by client name.
   /// The time at which each client last finished a step of its workload.
   std::map<std::string, Time> step_done_at;
-  std::set<std::string> lock_holders;
   /// The periods in which a client held back its next request, because it had no connection.
   std::vector<reports::Operation> connection_waits;
-  std::set<std::string> elected;
-  std::map<std::string, std::string> registered_as;
-  std::map<std::string, std::vector<std::string>> discovered;
+  LockedResource lock;
+  Election election;
+  ServiceRegistry registry;
 
   /// The servers' logs, on the world's clock. Only a run for a report records them.
   reports::LogRecorder quorum_log{{.name = quorum_log_name, .quorum = true}};

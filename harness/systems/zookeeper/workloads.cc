@@ -40,10 +40,9 @@ Worker::Worker(Env& env, RunState& state, const ClientSpec& spec, RandomStream& 
       session_(env, state, spec, RandomStream(random.next())) {}
 
 Worker::~Worker() {
-  state_.lock_holders.erase(spec_.name);
-  state_.elected.erase(spec_.name);
-  state_.registered_as.erase(spec_.name);
-  state_.discovered.erase(spec_.name);
+  state_.lock.forget(spec_.name);
+  state_.election.forget(spec_.name);
+  state_.registry.forget(spec_.name);
 }
 
 Result<> Worker::run() {
