@@ -5,6 +5,8 @@ faultline_component(kafka
     spec/checks.cc spec/sampling.cc spec/group_checks.cc spec/hunting.cc spec/keys.cc
     spec/difference*.cc spec/exposure.cc
     spec/setting_*.cc spec/shrinking.cc shares/share_setup.cc shares/share_observer.cc
+    omissions.cc missing_work.cc workloads/admins.cc workloads/consumers.cc workloads/groups.cc
+    workloads/producers.cc workloads/share_groups.cc workloads/timed_actions.cc
   ALONE scripts/files.cc
   DEPS harness invariants log_checker share_checker protocol client config
     reports checkers programs

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "harness/systems/kafka/cluster/protocol_view.h"
-#include "harness/systems/kafka/shares/share_load.h"
+#include "harness/systems/kafka/promises.h"
 #include "harness/systems/kafka/spec/like.h"
-#include "harness/systems/kafka/workloads/listed_requests.h"
+#include "harness/systems/kafka/workloads/recent_work.h"
 #include "harness/systems/kafka/workloads/replica_comparison.h"
 
 namespace faultline::harness {
@@ -49,35 +49,27 @@ KafkaDeployment::KafkaDeployment(std::unique_ptr<RunState> state)
 
 void KafkaDeployment::add_clients(Servers& servers) {
   servers_ = &servers;
-  state_->clock_lag = [&servers] { return servers.clock_lag(); };
+  state_->follow_clock_of(servers);
   clients_.emplace(*state_);
 }
 
 // All brokers come first, because a new topic is spread only over the brokers that are present.
 bool KafkaDeployment::set_up() {
   were_ready_ = servers_->await_ready();
-  if (!were_ready_ || !clients_->create_topics() || !state_->view->begin()) return false;
-  state_->set_up_refusal = unlisted_request_of_clients(*state_);
-  return is_set_up_ = state_->set_up_refusal.empty();
+  if (!were_ready_ || !clients_->set_up() || !state_->view->begin()) return false;
+  std::string refusal = clients_->unlisted_request();
+  is_set_up_ = refusal.empty();
+  state_->errors.refuse_set_up(std::move(refusal));
+  return is_set_up_;
 }
 
 void KafkaDeployment::start_workload() {
-  // A topic that an operator recreates has to be told from its predecessor.
-  if (any_admin_does(run_.scenario, AdminAction::recreate_topic)) {
-    for (const Topic& topic : state_->spec.topics)
-      state_->remade.stands(topic.name, state_->view->topic_id(topic.name));
-  }
   properties_.start();
   clients_->start();
 }
 
 bool KafkaDeployment::drive_workload() {
-  std::int64_t testers = 0;
-  for (const Admin& admin : state_->spec.admins) testers += admin.once ? admin.count : 0;
-  if (testers == 0) return false;
-  run_.wait_until([&] { return std::ssize(state_->finished_admins) == testers; },
-                  after(state_->now(), run_.scenario.duration));
-  return true;
+  return std::ranges::any_of(clients_->workloads(), &Workload::drive);
 }
 
 bool KafkaDeployment::check_episode() {
@@ -88,17 +80,20 @@ bool KafkaDeployment::check_episode() {
   // stall is one that lasts through the second half of the bound.
   const Time overdue = after(healed, bound / 2);
   bool has_converged = false;
+  RecentWork work(state_->recorder.history(), healed);
   const auto has_recovered = [&] {
     const bool is_converged = state_->view->not_converged().empty();
     has_converged = has_converged || (is_converged && state_->now() >= overdue);
-    return is_converged && clients_->have_worked_since(healed);
+    work.update();
+    return is_converged && std::ranges::all_of(clients_->workloads(), [&](const auto& workload) {
+             return workload->has_recovered(work);
+           });
   };
-  if (run_.wait_until(has_recovered, after(healed, bound))) return !suspects_failure(*state_);
+  if (run_.wait_until(has_recovered, after(healed, bound))) return !suspects_failure(*clients_);
 
   // A client that was only idle is no finding: a group may have nothing left to read.
   if (run_.result.episodes > 0)
-    stall_ =
-        has_converged ? clients_->refused_writes(healed, overdue) : state_->view->not_converged();
+    stall_ = has_converged ? work.refused_writes(overdue) : state_->view->not_converged();
   return false;
 }
 
@@ -162,7 +157,7 @@ std::string KafkaDeployment::server_with_id(std::int32_t id) const {
 }
 
 void KafkaDeployment::before_end(const std::string& node) {
-  note_share_member(*state_, node, checkers::ShareMemberEvent::Kind::crashed);
+  for (const auto& workload : clients_->workloads()) workload->before_end(node);
 }
 
 void KafkaDeployment::on_fault(const FaultSpec& fault, const std::string& node) {
@@ -176,8 +171,7 @@ void KafkaDeployment::on_fault(const FaultSpec& fault, const std::string& node) 
 
 void KafkaDeployment::on_pause(const std::string& node, bool is_paused) {
   servers_->on_pause(node, is_paused);
-  using enum checkers::ShareMemberEvent::Kind;
-  note_share_member(*state_, node, is_paused ? paused : resumed);
+  for (const auto& workload : clients_->workloads()) workload->on_pause(node, is_paused);
 }
 
 std::vector<reports::Row> KafkaDeployment::status() const {

@@ -44,8 +44,7 @@ class KafkaDeployment : public Deployment {
   /// test, `next` is empty. Requires: `next` outlives the run.
   void run_tests(std::optional<std::size_t>& next,
                  std::function<void(const TestResult&)> listener) {
-    state_->next_test = &next;
-    state_->on_test = std::move(listener);
+    clients_->tests() = {.next = &next, .on_result = std::move(listener)};
   }
   /// Ends the tests after the present one, as if the scenario's time were over.
   void stop_tests() { state_->stopping = true; }

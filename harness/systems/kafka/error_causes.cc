@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/text.h"
 #include "broker/catalog/counters.h"
 #include "broker/metadata/topic_name.h"
 #include "harness/systems/kafka/run_state.h"
@@ -19,10 +22,15 @@ namespace {
 class ErrorEvidence {
  public:
   ErrorEvidence(const RunState& state, const std::string& node, const client::ObservedCall& call)
-      : state_(state), scenario_(state.scenario), call_(call), past_(state.client_pasts.at(node)) {
-    const auto life = state.groups.members.find(node);
-    if (life == state.groups.members.end()) return;
-    const std::string name = node.substr(0, node.rfind('-'));
+      : state_(state),
+        scenario_(state.scenario),
+        call_(call),
+        past_(state.errors.pasts().at(node)) {
+    // A node of a table is called NAME-INDEX.
+    const std::size_t dash = node.rfind('-');
+    const std::optional<std::int64_t> index = integer_value<std::int64_t>(node.substr(dash + 1));
+    if (!index) return;
+    const std::string name = node.substr(0, dash);
     for (const Producer& producer : state.spec.producers) {
       if (producer.name != name) continue;
       times_ = times_of(scenario_, producer);
@@ -30,8 +38,7 @@ class ErrorEvidence {
       producer_ = &producer;
     }
     for (const Pipeline& pipeline : state.spec.pipelines) {
-      if (pipeline.name == name)
-        transactional_id_ = transactional_id_of(pipeline, life->second.index);
+      if (pipeline.name == name) transactional_id_ = transactional_id_of(pipeline, *index);
     }
     find_group(state.spec.groups, name);
     find_group(state.spec.pipelines, name);
@@ -122,8 +129,8 @@ class ErrorEvidence {
     if (group_ == nullptr) return false;
     std::int64_t memberships = 0;
     for (std::int64_t i = 0; i < group_->count; ++i) {
-      const auto past = state_.client_pasts.find(group_->name + "-" + std::to_string(i));
-      if (past != state_.client_pasts.end()) memberships += past->second.memberships();
+      const auto past = state_.errors.pasts().find(group_->name + "-" + std::to_string(i));
+      if (past != state_.errors.pasts().end()) memberships += past->second.memberships();
     }
     const auto exceeds = [&](std::string_view key) {
       return memberships > server_range(scenario_, key).low;

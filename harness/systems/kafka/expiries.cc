@@ -46,9 +46,7 @@ Duration producer_expiration(const RunState& state) {
   Duration age = shortest_time(state, "producer.id.expiration.ms", 1ms);
   if (state.traits.ages_producers_by_timestamps) {
     // Kafka measures the idle time from the timestamps of the producer's records.
-    Duration lag{};
-    for (const auto& [topic, longest] : state.longest_lags) lag = std::max(lag, longest);
-    return age - lag;
+    return age - state.stamps.longest_lag();
   }
 
   // Our broker forgets producers after five minutes if it has no room for more.
@@ -99,7 +97,6 @@ bool has_wrong_server_clocks(const RunState& state) {
 
 // A simulated broker also has to report that it has let something expire.
 void promise_expiries(const RunState& state, checkers::LogPromises& promises) {
-  promises.resets = state.resets;
   promises.generations_restart = state.traits.may_restart_generations || state.expired.groups;
   // An empty group without offsets goes at the next check, however young it is.
   if (!state.traits.reports_expiries &&

@@ -18,7 +18,7 @@ ClockError server_clock_error(const RunState& state);
 /// Returns whether a fault of the scenario may hit the clock of a server, and not only of a client.
 bool has_wrong_server_clocks(const RunState& state);
 
-/// Adds the times that can have passed in this run, and the resets of the groups' members.
+/// Adds the times that can have passed in this run.
 void promise_expiries(const RunState& state, checkers::LogPromises& promises);
 
 }  // namespace faultline::harness

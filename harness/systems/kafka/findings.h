@@ -1,7 +1,11 @@
-// Turns the observations of a run into findings.
+// Gathers the findings of a run from its workloads, its monitors and the checker of its history.
 #pragma once
 
 #include "harness/run/run.h"
+
+#include <cstdint>
+#include <string>
+#include "harness/systems/kafka/liveness_failure.h"
 #include "harness/systems/kafka/run_state.h"
 #include "harness/systems/kafka/workloads/scenario_clients.h"
 
@@ -35,10 +39,7 @@ struct Evidence {
 
 /// Reports all findings to the run, and moves the history from `state` into the run's result.
 void collect_findings(RunState& state, const Evidence& evidence);
-/// The part of collect_findings() that reports `state.unexpected_errors`.
+/// The part of collect_findings() that reports the unexpected errors.
 void report_unexpected_errors(const RunState& state);
-
-/// Checks the history so far. That is no verdict, because a later operation may explain a finding.
-bool suspects_failure(RunState& state);
 
 }  // namespace faultline::harness

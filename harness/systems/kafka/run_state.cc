@@ -36,8 +36,7 @@ RunState::RunState(Run& of_run)
       seed(run.seed),
       world(run.world),
       disks_keep_written(!may_lose_unsynced(scenario)),
-      seen_inside(scenario.tolerate, findings_spelled_out),
-      actions(spec.actions.size()) {}
+      seen_inside(scenario.tolerate, findings_spelled_out) {}
 
 Duration RunState::within_workload(Duration pause) const { return within_run(run, pause); }
 
@@ -55,28 +54,23 @@ bool RunState::may_be_deleted(const TopicPartition& partition, std::int64_t offs
 
 void RunState::topic_goes(const std::string& topic, const std::string& node) {
   remade.goes(topic, node);
-  const auto of_topic = [&](const auto& entry) { return entry.first.topic == topic; };
-  for (const auto& [partition, offset] : deleted_below) {
-    if (partition.topic != topic) continue;
-    std::int64_t& required_from = entered_at[history_partition(partition)];
-    required_from = std::max(required_from, offset);
-  }
-  std::erase_if(acknowledged, of_topic);
-  std::erase_if(deleted_below, of_topic);
-  std::erase_if(requested_below, of_topic);
-  std::erase_if(gone_below, of_topic);
+  for (auto one = deleted_below.lower_bound({topic, INT32_MIN});
+       one != deleted_below.end() && one->first.topic == topic; ++one)
+    note_entry(history_partition(one->first), one->second);
+  erase_topic(acknowledged, topic);
+  forget_deletions(topic);
 }
 
 std::string RunState::node_of(std::int32_t broker) const {
-  for (const auto& [node, id] : stated_ids) {
+  for (const auto& [node, id] : stated_ids_) {
     if (id == broker) return node;
   }
   return broker_called(broker);
 }
 
 std::int32_t RunState::id_of(const std::string& server) const {
-  const auto stated = stated_ids.find(server);
-  return stated == stated_ids.end() ? server_id(server) : stated->second;
+  const auto stated = stated_ids_.find(server);
+  return stated == stated_ids_.end() ? server_id(server) : stated->second;
 }
 
 bool RunState::has_lost_cluster() const {
@@ -108,7 +102,7 @@ void RunState::report(const checkers::RuleSet& set, std::vector<checkers::Findin
 }
 
 void RunState::check_error(const std::string& node, const client::ClientError& error) {
-  error_codes.try_emplace(to_string(error), code_name(error));
+  errors.note(error);
   if (is_unlisted(error) && traits.may_lack_requests) return;
   const bool unforeseen = error.code == protocol::ErrorCode::unknown_server_error;
   const bool nonsense = error.is_transport() &&
@@ -118,15 +112,16 @@ void RunState::check_error(const std::string& node, const client::ClientError& e
 }
 
 void RunState::check_coordinator_error(const std::string& node, const client::ClientError& error) {
-  groups.fenced_calls += error.code == protocol::ErrorCode::producer_fenced ||
-                         error.code == protocol::ErrorCode::invalid_producer_epoch;
+  if (error.code == protocol::ErrorCode::producer_fenced ||
+      error.code == protocol::ErrorCode::invalid_producer_epoch)
+    errors.count_fenced_call();
   if (is_refused_login(error.code)) unexpected_error_at(node, error);
   check_error(node, error);
 }
 
 void RunState::observe(const std::string& node, const client::ObservedCall& call) {
   using protocol::ErrorCode;
-  ClientPast& past = client_pasts[node];
+  ClientPast& past = errors.past_of(node);
   // check_error() reports UNKNOWN_SERVER_ERROR, for any client.
   if (call.code && call.code != ErrorCode::none && call.code != ErrorCode::unknown_server_error) {
     const auto holds = [&](ErrorCause cause) {
@@ -139,10 +134,7 @@ void RunState::observe(const std::string& node, const client::ObservedCall& call
       std::string variant =
           fmt::format("fatal-error/{}/{}", protocol::to_string(call.api), to_string(*call.code));
       // A client may retry such a code many times a second.
-      const bool is_known = std::ranges::any_of(unexpected_errors, [&](const UnexpectedError& one) {
-        return one.node == node && one.variant == variant;
-      });
-      if (!is_known) unexpected_error(node, std::move(variant), *std::move(mistake));
+      errors.add_once({now(), node, std::move(variant), *std::move(mistake)});
     }
   }
   past.note(call, now());

@@ -1,5 +1,6 @@
 // The state that all parts of a run share. To that of the workloads it adds the simulated world,
-// the view of the cluster, and what the checks have seen.
+// the view of the cluster, and what the checks have seen. Each member has several users: state of
+// one workload belongs to that workload (workloads/workload.h).
 #pragma once
 
 #include <algorithm>
@@ -18,60 +19,24 @@
 #include "broker/client/record.h"
 #include "checkers/finding_list.h"
 #include "harness/run/run.h"
-#include "harness/systems/kafka/client_past.h"
+#include "harness/run/servers.h"
+#include "harness/systems/kafka/client_errors.h"
 #include "harness/systems/kafka/clients/workload_state.h"
 #include "harness/systems/kafka/cluster/cluster_view.h"
 #include "harness/systems/kafka/rule_sets.h"
 #include "harness/systems/kafka/spec/spec.h"
+#include "harness/systems/kafka/topics/deletions.h"
 #include "harness/systems/kafka/topics/setting_changes.h"
 #include "sim/world.h"
 
 namespace faultline::harness {
-
-/// An error that no fault explains: a defect of the program under test, or of the harness.
-struct UnexpectedError {
-  Time at;
-  std::string node;
-  std::string variant;
-  std::string what;
-};
-
-/// What became of an [[action]].
-struct ActionOutcome {
-  bool is_done = false;
-  bool is_moving = false;  // A reassignment was accepted, and has not been seen to complete.
-  std::string last_error{};
-};
-
-/// How often an admin has completed one of its actions.
-struct AdminTally {
-  std::uint64_t done = 0;
-  std::string last_error{};
-};
-
-/// What became of one conformance test.
-struct TestResult {
-  enum class Outcome : std::uint8_t {
-    passed,
-    differs,  // It has passed, with a response of Apache Kafka's where that differs from ours.
-    failed,
-    unsupported,  // The brokers do not list a request that it needs.
-    skipped,      // It needs another cluster, or another setting.
-    undecided,    // A request had no usable response.
-  };
-
-  std::string name;
-  Outcome outcome = Outcome::passed;
-  std::string detail{};
-  bool has_broken_cluster = false;  // The later tests need new brokers.
-};
 
 /// Returns whether the client did not send a request, because the broker does not list it.
 bool is_unlisted(const client::ClientError& error);
 
 class SecureCluster;
 
-struct RunState : WorkloadState {
+struct RunState : WorkloadState, Deletions {
   explicit RunState(Run& of_run);
 
   Time now() const override { return world.now(); }
@@ -92,8 +57,14 @@ struct RunState : WorkloadState {
   /// another.
   std::string node_of(std::int32_t broker) const;
   std::int32_t id_of(const std::string& server) const;
+  /// Notes the id that Metadata has given for a program.
+  void note_id(const std::string& server, std::int32_t id) { stated_ids_[server] = id; }
+  /// Returns how far the run's clock may be behind that of real servers.
+  Duration clock_lag() const { return servers_ == nullptr ? Duration{} : servers_->clock_lag(); }
+  /// Requires: `servers` outlive the run.
+  void follow_clock_of(const Servers& servers) { servers_ = &servers; }
   void unexpected_error(const std::string& node, std::string variant, std::string what) override {
-    unexpected_errors.push_back({now(), node, std::move(variant), std::move(what)});
+    errors.add({now(), node, std::move(variant), std::move(what)});
   }
   /// Records an unexpected error that a client got. `context` begins the sentence.
   void unexpected_error_at(const std::string& node, const client::ClientError& error,
@@ -142,52 +113,35 @@ struct RunState : WorkloadState {
   sim::World& world;
   const bool disks_keep_written;  // See may_lose_unsynced().
   const TopicTable::Made& made_topics = topics.made();
-  ClusterView* view = nullptr;  // The deployment sets it before any node runs.
-  /// Returns how far the run's clock may be behind that of real servers.
-  std::function<Duration()> clock_lag = [] { return Duration{}; };
+  // The deployment sets these before any node runs.
+  ClusterView* view = nullptr;
+  SecureCluster* security = nullptr;  // This pointer is set only with `cluster.secure`.
 
-  // These members change, and exist only in memory.
-  std::vector<UnexpectedError> unexpected_errors;
-  std::map<std::string, ClientPast> client_pasts;  // By node.
+  // The workloads and the monitors both write these.
+  ClientErrors errors;
   /// The times in these findings count from the start of the run.
   checkers::FindingList seen_inside;
-  /// Retention or a request may have deleted the records below this offset.
-  std::map<TopicPartition, std::int64_t> deleted_below;
-  std::map<TopicPartition, std::int64_t> requested_below;  // As above, by a request alone.
-  std::set<TopicPartition> read_to_end;  // By a final read, which has also learned the log start.
-  /// A response confirmed deletion up to this offset, so records below it must not be read again.
-  std::map<TopicPartition, std::int64_t> gone_below;
-
   SettingChanges settings;
+
+  // One side tells the other these facts.
+  /// When an admin last asked for a server to become a voter, by server id. The server may become a
+  /// voter for as long as the request may be in flight.
+  std::map<std::int32_t, Time> asked_to_vote;
   /// The kinds of state that a simulated broker has reported as expired.
   struct {
     bool offsets = false;
     bool groups = false;
     bool producers = false;
   } expired;
-  SecureCluster* security = nullptr;  // This pointer is set only with `cluster.secure`.
-  /// When an admin last asked for a server to become a voter, by server id. The server may become a
-  /// voter for as long as the request may be in flight.
-  std::map<std::int32_t, Time> asked_to_vote;
-  std::map<std::string, std::int32_t> stated_ids;  // What Metadata has said of each program.
   /// The highest epoch in which a broker has led each partition, by the partition's name. It is
   /// unset if the brokers cannot be looked into.
   std::optional<std::map<std::string, std::int32_t>> led_epochs;
-  std::vector<ActionOutcome> actions;  // In the order of the scenario's tables.
-  std::map<std::pair<std::string, AdminAction>, AdminTally> admin_actions;  // By the admin's name.
-  /// The dynamic settings of brokers that the current script of an admin node may have left behind,
-  /// by that node and by the broker's id. An empty id stands for the whole cluster.
-  std::map<std::string, std::map<std::string, std::vector<std::string>>> settings_of_scripts;
-  std::set<std::string> finished_admins;  // The nodes with `once` that have done all.
-  std::function<void(const TestResult&)> on_test = [](const TestResult&) {};
-  std::optional<std::size_t>* next_test = nullptr;  // See KafkaDeployment::run_tests().
-  std::string set_up_refusal;  // Why the cluster has refused a topic or a group of the scenario.
-  std::uint32_t conformance_tests = 0;  // The number of tests that have started.
   /// Whether the final audit, after the last power loss of all servers, has begun.
   bool auditing = false;
-  /// The name of the code of each error that check_error() has seen, by its entry in
-  /// LogHistory::errors.
-  std::map<std::string, std::string_view> error_codes;
+
+ private:
+  const Servers* servers_ = nullptr;
+  std::map<std::string, std::int32_t> stated_ids_;
 };
 
 }  // namespace faultline::harness

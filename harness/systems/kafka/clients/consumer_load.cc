@@ -29,7 +29,7 @@ class ConsumerLoad {
         seeks_(state.client_source(node).child(std::to_string(starts)).stream("seek")),
         consumer_(env, config(), "consumer") {
     if (!reads_committed() && !transactional_ids(state.scenario).empty())
-      state.read_uncommitted_processes.push_back(process_);
+      state.processes.note_read_uncommitted(process_);
   }
 
   void run() {
@@ -120,9 +120,7 @@ class ConsumerLoad {
       Uuid& last = read_from_.try_emplace(record.partition, record.topic_id).first->second;
       if (std::exchange(last, record.topic_id) == record.topic_id) continue;
       changed = true;
-      std::int64_t& entered_at =
-          state_.entered_at[state_.history_partition(record.partition, record.topic_id)];
-      entered_at = std::max(entered_at, record.offset);
+      state_.note_entry(state_.history_partition(record.partition, record.topic_id), record.offset);
     }
     return changed;
   }

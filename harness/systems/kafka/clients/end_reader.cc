@@ -1,6 +1,7 @@
 #include "harness/systems/kafka/clients/end_reader.h"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -20,6 +21,7 @@ class EndReader::Asker {
       : reader_(reader),
         options_(options),
         broker_(broker),
+        fetched_(options.fetched.begin(), options.fetched.end()),
         cluster_(env, options.cluster, "ends of " + std::to_string(broker)),
         random_(env.random.child("end reader").stream(std::to_string(broker))) {
     cluster_.add_broker(broker, options.brokers.at(broker));
@@ -81,8 +83,7 @@ class EndReader::Asker {
       }
     }
     for (const auto& [partition, end] : ends) {
-      if (end > 0 && random_.chance(fetches_per_end) &&
-          std::ranges::count(options_.fetched, partition) > 0)
+      if (end > 0 && random_.chance(fetches_per_end) && fetched_.contains(partition))
         fetch(partition, end - 1);
     }
   }
@@ -119,6 +120,7 @@ class EndReader::Asker {
   EndReader& reader_;
   const Options& options_;
   const std::int32_t broker_;
+  const std::set<TopicPartition> fetched_;
   client::Cluster cluster_;
   RandomStream random_;
   std::size_t next_partition_ = 0;

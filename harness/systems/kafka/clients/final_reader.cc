@@ -58,8 +58,7 @@ FinalReader::FinalReader(Env& env, WorkloadState& state, const std::string& clie
       last_error_(last_error),
       consumer_(env, final_consumer_config(state, cluster), "final"),
       producer_(env, final_producer_config(state, cluster), "final") {
-  if (state.lists(protocol::ApiKey::init_producer_id))
-    state.idempotent_processes.push_back(process_);
+  if (state.lists(protocol::ApiKey::init_producer_id)) state.processes.note_idempotent(process_);
   state.name_sender(number, client);
 }
 
@@ -89,7 +88,7 @@ bool FinalReader::write(const TopicPartition& partition) {
                                 .timestamp_ms = {}};
   if (!attributes.empty()) record.key = Slice::copy_of("final-" + std::to_string(value));
   label(record, env_.clock.wall_now());
-  state_.note_size(value, record, /*is_compressed=*/false);
+  state_.stamps.note_size(value, record, /*is_compressed=*/false);
 
   const client::ClientResult<client::Acknowledgement> sent =
       producer_.send_and_wait(std::move(record));

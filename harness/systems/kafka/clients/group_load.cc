@@ -16,6 +16,7 @@ class GroupLoad {
       : clock_(env.clock),
         state_(state),
         spec_(spec),
+        life_(life),
         mode_(commit_mode_of(state.scenario, spec)),
         member_(env, state, spec, times_of(state.scenario, spec), life),
         checks_(member_.stream("check")) {}
@@ -90,7 +91,7 @@ class GroupLoad {
     const BegunCommit begun = member_.begin_commit();
     const client::ClientResult<> result =
         member_.consumer().commit(begun.offsets, member_.deadline());
-    begun.complete(state_, history_outcome(result), member_.note(result));
+    begun.complete(state_, life_, history_outcome(result), member_.note(result));
     return !result && result.error().retriable();
   }
 
@@ -116,6 +117,7 @@ class GroupLoad {
   Clock& clock_;
   WorkloadState& state_;
   const Group& spec_;
+  MemberLife& life_;
   const CommitMode mode_;
   // These members change, and exist only in memory.
   Member member_;
@@ -132,18 +134,6 @@ class GroupLoad {
 
 void run_group_member(Env& env, WorkloadState& state, const Group& spec, MemberLife& life) {
   GroupLoad(env, state, spec, life).run();
-}
-
-void demand_progress_of_groups(WorkloadState& state) {
-  for (const Members* group : groups_of(state.scenario)) {
-    if (state.groups.shares.contains(group->name)) continue;
-    for (const TopicPartition& partition :
-         state.partitions_of(topics_read_by(state.scenario, *group))) {
-      const auto& acknowledged = state.acknowledged[partition];
-      state.groups.required[group->name][partition] =
-          acknowledged.empty() ? 0 : acknowledged.rbegin()->first + 1;
-    }
-  }
 }
 
 }  // namespace faultline::harness

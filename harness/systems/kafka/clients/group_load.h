@@ -3,6 +3,7 @@
 // be lost, and a stale member must not set them.
 #pragma once
 
+#include "harness/systems/kafka/clients/member_life.h"
 #include "harness/systems/kafka/clients/workload_state.h"
 #include "runtime/env.h"
 
@@ -10,9 +11,5 @@ namespace faultline::harness {
 
 /// Runs one member's node. Returns when the workload is over and the group has caught up.
 void run_group_member(Env& env, WorkloadState& state, const Group& spec, MemberLife& life);
-
-/// Call this when everything has healed. Each group and pipeline must then commit all records that
-/// were acknowledged so far.
-void demand_progress_of_groups(WorkloadState& state);
 
 }  // namespace faultline::harness

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <functional>
 
-#include "harness/systems/kafka/workloads/listed_requests.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {
@@ -42,20 +41,23 @@ std::vector<std::string> sample_topics(const WorkloadState& state, const Members
 
 }  // namespace
 
-void BegunCommit::complete(WorkloadState& state, Outcome outcome, std::string_view error) const {
+protocol::ApiKey first_request_of(GroupProtocol protocol) {
+  return protocol == GroupProtocol::consumer ? protocol::ApiKey::consumer_group_heartbeat
+                                             : protocol::ApiKey::join_group;
+}
+
+std::vector<GroupProtocol> listed_protocols(const WorkloadState& state, const Members& members) {
+  std::vector<GroupProtocol> listed = members.protocols;
+  std::erase_if(listed, [&](GroupProtocol one) { return !state.lists(first_request_of(one)); });
+  return listed;
+}
+
+void BegunCommit::complete(WorkloadState& state, MemberLife& life, Outcome outcome,
+                           std::string_view error) const {
   state.recorder.complete(operation, state.now(), outcome, error);
   if (outcome != Outcome::ok) return;
-  for (const auto& [partition, offset] : offsets)
-    state.groups.ever_committed.emplace(group, partition);
-  if (!after_healing) {
-    ++state.groups.commits;
-    return;
-  }
-
-  std::erase_if(state.groups.required.at(group), [this](const auto& required) {
-    const auto paid = offsets.find(required.first);
-    return paid != offsets.end() && paid->second >= required.second;
-  });
+  state.groups.note_commit(group, offsets, after_healing);
+  if (!after_healing) ++life.commits;
 }
 
 Member::Member(Env& env, WorkloadState& state, const Members& spec, const ClientTimes& times,
@@ -71,7 +73,7 @@ Member::Member(Env& env, WorkloadState& state, const Members& spec, const Client
       pauses_(stream("pause")),
       stays_(stream("stay")) {
   if (life.process.has_value()) record_rebalance({}, -1);
-  if (!life.process && !reads_committed()) state.read_uncommitted_processes.push_back(process_);
+  if (!life.process && !reads_committed()) state.processes.note_read_uncommitted(process_);
   life.process = process_;
 }
 
@@ -246,7 +248,7 @@ client::ClientResult<client::Positions> Member::find_positions(
     // A new group begins at the log start, so that it must consume every record. `reset` applies
     // if a group has lost its offsets, and to a partition that was added while the group ran.
     const bool resets = !offsets.contains(partition) &&
-                        (state_.groups.ever_committed.contains({spec_.name, partition}) ||
+                        (state_.groups.has_committed(spec_.name, partition) ||
                          state_.topics[partition.topic].added_at(partition.partition).has_value());
     const bool jumps = resets && reset_of(state_.scenario, spec_) == StartAt::latest;
     positions[partition] =
@@ -281,26 +283,20 @@ void Member::recover(const client::PartitionError& failed) {
 // A broker that refuses a position which it must still have does not excuse what the member skips.
 void Member::record_reset(const TopicPartition& partition, std::int64_t from, std::int64_t to) {
   if (to <= from || (from >= 0 && !state_.may_be_deleted(partition, from))) return;
-  state_.resets.push_back({.group = spec_.name,
-                           .process = process_,
-                           .partition = state_.history_partition(partition),
-                           .from = from < 0 ? checkers::no_offset : from,
-                           .to = to,
-                           .at = state_.since_begin()});
+  state_.groups.note_reset({.group = spec_.name,
+                            .process = process_,
+                            .partition = state_.history_partition(partition),
+                            .from = from < 0 ? checkers::no_offset : from,
+                            .to = to,
+                            .at = state_.since_begin()});
 }
 
 // The time in which a member works through a backlog at the harness's pace is no stall.
 void Member::note_catching_up(const std::vector<client::ConsumerRecord>& records, Time since) {
-  GroupLedger& ledger = state_.groups;
   bool is_new = false;
-  for (const client::ConsumerRecord& record : records) {
-    std::int64_t& next = ledger.caught_up_to[spec_.name][record.partition];
-    is_new = is_new || record.offset >= next;
-    next = std::max(next, record.offset + 1);
-  }
-  if (!is_new) return;
-  ledger.catching_up_time += state_.now() - std::max(since, ledger.caught_up_at);
-  ledger.caught_up_at = state_.now();
+  for (const client::ConsumerRecord& record : records)
+    is_new |= state_.groups.note_late_record(spec_.name, record.partition, record.offset);
+  if (is_new) state_.groups.note_catching_up(since, state_.now());
 }
 
 std::string Member::note(const client::ClientResult<>& result) {
@@ -308,7 +304,9 @@ std::string Member::note(const client::ClientResult<>& result) {
   const client::ClientError& error = result.error();
   if (refuses_admission(error.code)) life_.refusal = to_string(error);
   state_.check_coordinator_error(life_.node, error);
-  return state_.groups.last_errors[spec_.name] = to_string(error);
+  std::string text = to_string(error);
+  state_.groups.note_error(spec_.name, text);
+  return text;
 }
 
 void Member::record_subscription(const std::vector<TopicPartition>& partitions) {
@@ -327,9 +325,7 @@ void Member::record_rebalance(const client::PartitionSet& owned, std::int32_t ne
 
 void Member::record_owned() {
   record_rebalance(consumer_->owned(), generation());
-  if (state_.stopping || consumer_->owned().empty()) return;
-  ++state_.groups.assignments;
-  life_.has_owned = true;
+  if (!state_.stopping && !consumer_->owned().empty()) ++life_.assignments;
 }
 
 }  // namespace faultline::harness

@@ -12,10 +12,16 @@
 #include <vector>
 
 #include "broker/client/consumer/group_consumer.h"
+#include "harness/systems/kafka/clients/member_life.h"
 #include "harness/systems/kafka/clients/workload_state.h"
 #include "harness/systems/kafka/spec/like.h"
 
 namespace faultline::harness {
+
+/// Returns the request with which a member begins to join its group.
+protocol::ApiKey first_request_of(GroupProtocol protocol);
+/// Returns those of the group's protocols that the brokers speak.
+std::vector<GroupProtocol> listed_protocols(const WorkloadState& state, const Members& members);
 
 /// A commit whose invocation is recorded in the history.
 struct BegunCommit {
@@ -24,7 +30,8 @@ struct BegunCommit {
   client::Offsets offsets;
   bool after_healing = false;
 
-  void complete(WorkloadState& state, checkers::Outcome outcome, std::string_view error) const;
+  void complete(WorkloadState& state, MemberLife& life, checkers::Outcome outcome,
+                std::string_view error) const;
 };
 
 class Member {

@@ -26,11 +26,12 @@ struct BegunTransaction {
   std::optional<BegunCommit> commit;
   bool may_commit = false;  // Whether the client has requested a commit.
 
-  void complete(WorkloadState& state, Outcome outcome, std::string_view error) const {
-    if (commit.has_value()) commit->complete(state, outcome, error);
+  void complete(WorkloadState& state, MemberLife& life, Outcome outcome,
+                std::string_view error) const {
+    if (commit.has_value()) commit->complete(state, life, outcome, error);
     state.recorder.complete_txn(operation, state.now(), outcome, offsets, polled.records, error,
                                 polled.attributes);
-    if (outcome == Outcome::ok && !state.stopping) ++state.groups.transactions;
+    if (outcome == Outcome::ok && !state.stopping) ++life.transactions;
   }
 };
 
@@ -47,7 +48,7 @@ class PipelineLoad {
         aborts_(member_.stream("abort")),
         producer_(env, producer_config(), transaction_config()) {
     state.name_sender(life.sender, life.node);
-    state.idempotent_processes.push_back(*life.process);
+    state.processes.note_idempotent(*life.process);
   }
 
   void run() {
@@ -95,10 +96,10 @@ class PipelineLoad {
 
     // The transaction is shared with the ledger, which outlives this process.
     const auto begun = std::make_shared<BegunTransaction>(begin_in_history(records));
-    life_.close_transaction = [begun, &state = state_] {
-      begun->complete(state, begun->may_commit ? Outcome::indefinite : Outcome::fail,
+    state_.processes.note_open_transaction(life_.node, [begun, &state = state_, &life = life_] {
+      begun->complete(state, life, begun->may_commit ? Outcome::indefinite : Outcome::fail,
                       "its process has ended");
-    };
+    });
 
     const bool aborts = aborts_.chance(spec_.abort) && !state_.stopping;
     ClientResult<> result = fill(*begun);
@@ -110,9 +111,9 @@ class PipelineLoad {
       member_.note(producer_.abort(after(member_.deadline(), member_.times().delivery)));
     }
 
-    life_.close_transaction = nullptr;
+    state_.processes.note_transaction_end(life_.node);
     const Outcome outcome = begun->may_commit ? history_outcome(result) : Outcome::fail;
-    begun->complete(state_, outcome,
+    begun->complete(state_, life_, outcome,
                     result && aborts ? "aborted on purpose" : member_.note(result));
     return outcome == Outcome::ok;
   }
@@ -153,7 +154,7 @@ class PipelineLoad {
                                                     static_cast<std::int32_t>(partitions_.size()));
     }
     label(result, clock_.wall_now());
-    state_.note_timestamp(number, result.topic, clock_.wall_now());
+    state_.stamps.note_timestamp(number, result.topic, clock_.wall_now(), state_.now());
     return result;
   }
 
@@ -200,7 +201,7 @@ class PipelineLoad {
 }  // namespace
 
 void run_pipeline_member(Env& env, WorkloadState& state, const Pipeline& spec, MemberLife& life) {
-  if (life.close_transaction) std::exchange(life.close_transaction, nullptr)();
+  state.processes.close_transaction(life.node);
   PipelineLoad(env, state, spec, life).run();
 }
 

@@ -7,6 +7,7 @@
 // process has ended.
 #pragma once
 
+#include "harness/systems/kafka/clients/member_life.h"
 #include "harness/systems/kafka/clients/workload_state.h"
 #include "runtime/env.h"
 

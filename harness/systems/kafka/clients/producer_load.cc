@@ -66,8 +66,11 @@ class ProducerLoad {
     // Nothing orders the sends of two clients, so each is a process of the history.
     while (processes_.size() < std::max<std::size_t>(producers_.size(), 1)) {
       processes_.push_back(state.new_process(node_));
-      (is_idempotent(spec) ? state.idempotent_processes : state.unfenced_processes)
-          .push_back(processes_.back());
+      if (is_idempotent(spec)) {
+        state.processes.note_idempotent(processes_.back());
+      } else {
+        state.processes.note_unfenced(processes_.back());
+      }
     }
   }
 
@@ -271,9 +274,7 @@ class ProducerLoad {
       }
     }
 
-    for (const LogRecord& record : sent.records) {
-      if (state_.remade.any()) state_.sent_to[record.value] = {.partition = record.partition};
-    }
+    for (const LogRecord& record : sent.records) state_.note_sent(record.partition, record.value);
     return sent;
   }
 
@@ -289,9 +290,9 @@ class ProducerLoad {
         .headers = {},
         .timestamp_ms = {}};
     label(record, env_.clock.wall_now());
-    state_.note_timestamp(number, record.topic, env_.clock.wall_now());
+    state_.stamps.note_timestamp(number, record.topic, env_.clock.wall_now(), state_.now());
     if (is_tombstone) make_tombstone(record, number);
-    if (notes_sizes_) state_.note_size(number, record, compresses_);
+    if (notes_sizes_) state_.stamps.note_size(number, record, compresses_);
     return record;
   }
 
@@ -316,8 +317,7 @@ class ProducerLoad {
       if (result && result->offset >= 0 && kept && promises()) {
         state_.acknowledged[result->partition][result->offset] = sent.records[i].value;
         // After several attempts, an earlier request may still be in flight.
-        if (state_.remade.any() && result->attempts == 1)
-          state_.sent_to.at(sent.records[i].value).settled = true;
+        if (result->attempts == 1) state_.note_settled(sent.records[i].value);
       }
 
       all_ok = all_ok && kept && result && (result->offset >= 0 || spec_.acks == Acks::none);
@@ -348,7 +348,7 @@ class ProducerLoad {
     if (std::exchange(discarded_ids_, discarded) == discarded) return;
     for (const OperationId operation : std::exchange(unsettled_, {})) {
       const std::int32_t process = state_.new_process(node_);
-      state_.idempotent_processes.push_back(process);
+      state_.processes.note_idempotent(process);
       state_.recorder.set_process(operation, process);
     }
   }
@@ -363,10 +363,11 @@ class ProducerLoad {
   }
 
   void end_with_process(OperationId operation, Outcome outcome, std::vector<std::int64_t> offsets) {
-    life_.close_transaction = [&state = state_, operation, outcome, offsets = std::move(offsets)] {
-      state.recorder.complete_txn(operation, state.now(), outcome, offsets, {},
-                                  "its process has ended");
-    };
+    state_.processes.note_open_transaction(
+        node_, [&state = state_, operation, outcome, offsets = std::move(offsets)] {
+          state.recorder.complete_txn(operation, state.now(), outcome, offsets, {},
+                                      "its process has ended");
+        });
   }
 
   void transact() {
@@ -376,7 +377,7 @@ class ProducerLoad {
     const auto note = [this](const client::ClientResult<>& result) {
       if (result) return std::string();
       state_.check_coordinator_error(node_, result.error());
-      return state_.groups.last_errors[node_] = to_string(result.error());
+      return life_.last_error = to_string(result.error());
     };
     if (!transactions_->is_ready() && !note(transactions_->init(deadline())).empty()) return;
     if (!note(transactions_->begin(deadline())).empty()) return;
@@ -398,10 +399,10 @@ class ProducerLoad {
       if (got.outcome == Outcome::ok) got.error = "aborted on purpose";
       got.outcome = Outcome::fail;
     }
-    life_.close_transaction = nullptr;
+    state_.processes.note_transaction_end(node_);
     state_.recorder.complete_txn(sent.operation, state_.now(), got.outcome, got.offsets, {},
                                  got.error);
-    if (got.outcome == Outcome::ok && !state_.stopping) ++state_.groups.transactions;
+    if (got.outcome == Outcome::ok && !state_.stopping) ++life_.transactions;
   }
 
   // These members never change.
@@ -440,7 +441,7 @@ class ProducerLoad {
 }  // namespace
 
 void run_producer(Env& env, WorkloadState& state, const Producer& spec, MemberLife& life) {
-  if (life.close_transaction) std::exchange(life.close_transaction, nullptr)();
+  state.processes.close_transaction(life.node);
   ProducerLoad(env, state, spec, life).run();
 }
 

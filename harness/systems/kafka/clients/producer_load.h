@@ -1,6 +1,7 @@
 // A producing client of a run. It sends batches of numbered records, and records the responses.
 #pragma once
 
+#include "harness/systems/kafka/clients/member_life.h"
 #include "harness/systems/kafka/clients/workload_state.h"
 #include "runtime/env.h"
 

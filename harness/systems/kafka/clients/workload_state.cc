@@ -28,16 +28,23 @@ std::optional<std::int16_t> WorkloadState::transaction_version(const Pipeline& p
   return static_cast<std::int16_t>(random.pick(std::span<const std::int64_t>(versions)));
 }
 
+checkers::PartitionIndex WorkloadState::log_of(const TopicPartition& partition,
+                                               const checkers::Subject& name) {
+  const checkers::PartitionIndex log = recorder.partition(name);
+  logs_[partition].insert(log);
+  return log;
+}
+
 checkers::PartitionIndex WorkloadState::history_partition(const TopicPartition& partition) {
-  if (remade.any()) return recorder.partition(remade.subject(partition));
-  const auto [entry, added] = partition_ids.try_emplace(partition);
-  if (added) entry->second = recorder.partition(partition);
+  if (remade.any()) return log_of(partition, remade.subject(partition));
+  const auto [entry, added] = sole_logs_.try_emplace(partition);
+  if (added) entry->second = log_of(partition, partition);
   return entry->second;
 }
 
 checkers::PartitionIndex WorkloadState::history_partition(const TopicPartition& partition,
                                                           const Uuid& topic_id) {
-  return remade.any() ? recorder.partition(remade.subject(partition, topic_id))
+  return remade.any() ? log_of(partition, remade.subject(partition, topic_id))
                       : history_partition(partition);
 }
 
@@ -58,53 +65,44 @@ std::vector<checkers::LogRecord> WorkloadState::positions_in(const TopicPartitio
   const checkers::PartitionIndex newest = history_partition(partition);
   std::vector<checkers::LogRecord> records{{newest, offset}};
   if (!remade.any()) return records;
-  for (const auto& [id, name] : recorder.history().topic_partitions) {
-    if (id != newest && name == partition) records.push_back({id, offset});
+  for (const checkers::PartitionIndex id : logs_.at(partition)) {
+    if (id != newest) records.push_back({id, offset});
   }
   return records;
+}
+
+void WorkloadState::note_sent(checkers::PartitionIndex partition, std::int64_t number) {
+  if (remade.any()) sent_to_[number] = {.partition = partition};
+}
+
+void WorkloadState::note_settled(std::int64_t number) {
+  if (remade.any()) sent_to_.at(number).is_settled = true;
+}
+
+void WorkloadState::note_entry(checkers::PartitionIndex partition, std::int64_t offset) {
+  std::int64_t& entered_at = entered_at_[partition];
+  entered_at = std::max(entered_at, offset);
 }
 
 // Producers address a topic by name. A record whose outcome was unknown when its topic was deleted
 // may have reached the recreated topic. In that case, the record also counts as sent to the new
 // topic.
 void WorkloadState::note_read(checkers::PartitionIndex partition, std::int64_t number) {
-  const auto sent = sent_to.find(number);
-  if (sent == sent_to.end() || sent->second.settled || sent->second.partition == partition) return;
-  if (!strays.insert({partition, number}).second) return;
+  const auto sent = sent_to_.find(number);
+  if (sent == sent_to_.end() || sent->second.is_settled || sent->second.partition == partition)
+    return;
+  if (!strays_.insert({partition, number}).second) return;
   const std::vector<checkers::LogRecord> records{{partition, checkers::no_offset, number}};
   recorder.invoke_send(new_process(recorder.history().names.sender(number)), now(), records);
 }
 
 std::int32_t WorkloadState::new_process(const std::string& client) {
-  recorder.names().processes[next_process] = client;
-  return next_process++;
+  recorder.names().processes[next_process_] = client;
+  return next_process_++;
 }
 
 void WorkloadState::name_sender(std::uint32_t number, const std::string& client) {
   recorder.names().senders[record_number(number, 0)] = client;
-}
-
-void WorkloadState::note_timestamp(std::int64_t number, const std::string& topic,
-                                   WallTime stamped) {
-  if (!wall_at_zero) return;
-  const Duration lag = *wall_at_zero + now().time_since_epoch() - stamped;
-  if (lag <= 0s) return;
-  timestamp_lags[number] = lag;
-  longest_lags[topic] = std::max(longest_lags[topic], lag);
-}
-
-// In the worst case a record has a batch to itself, and its codec makes it larger.
-void WorkloadState::note_size(std::int64_t number, const client::ProducerRecord& record,
-                              bool is_compressed) {
-  constexpr std::size_t batch_header_bytes = 61;
-  constexpr std::size_t varint_bytes = 16;
-  constexpr std::size_t codec_frame_bytes = 64;
-  std::size_t bytes =
-      varint_bytes + client::text_of(record.key).size() + client::text_of(record.value).size();
-  for (const auto& header : record.headers)
-    bytes += 2 + header.key.size() + client::text_of(header.value).size();
-  if (is_compressed) bytes += bytes / 6 + codec_frame_bytes;
-  record_bytes[number] = static_cast<std::int32_t>(batch_header_bytes + bytes);
 }
 
 PolledRecords WorkloadState::polled(std::span<const client::ConsumerRecord> records,

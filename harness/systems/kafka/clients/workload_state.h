@@ -3,7 +3,8 @@
 // (Recording) implement it, so both have the same clients.
 //
 // The state outlives every client. If one is killed in the middle of an operation, the history
-// correctly shows that operation without a completion.
+// correctly shows that operation without a completion. What only one workload needs belongs to that
+// workload (workloads/workload.h).
 #pragma once
 
 #include <map>
@@ -21,7 +22,8 @@
 #include "broker/client/record.h"
 #include "broker/protocol/api.h"
 #include "checkers/history.h"
-#include "checkers/log/reset_to_end.h"
+#include "harness/systems/kafka/clients/process_ledger.h"
+#include "harness/systems/kafka/clients/record_stamps.h"
 #include "harness/systems/kafka/cluster/traits.h"
 #include "harness/systems/kafka/spec/spec.h"
 #include "harness/systems/kafka/topics/remade_topics.h"
@@ -105,6 +107,14 @@ class WorkloadState {
   /// know which incarnation of the topic it will read.
   std::vector<checkers::LogRecord> positions_in(const TopicPartition& partition,
                                                 std::int64_t offset);
+  /// Notes the log to which a record was sent. This matters only if topics can be recreated.
+  void note_sent(checkers::PartitionIndex partition, std::int64_t number);
+  /// Notes that the record is in that log, and can reach no other.
+  void note_settled(std::int64_t number);
+  /// Notes that no read has to return the records of a log below `offset`: a consumer came there
+  /// from another incarnation of the topic, or they were deleted before their topic.
+  void note_entry(checkers::PartitionIndex partition, std::int64_t offset);
+  const std::map<checkers::PartitionIndex, std::int64_t>& entries() const { return entered_at_; }
   /// Notes that a record was read from `partition`. Call it before the poll is completed.
   void note_read(checkers::PartitionIndex partition, std::int64_t number);
   /// Allocates a process of the history for `client`. Every start of a client is a new process.
@@ -117,10 +127,6 @@ class WorkloadState {
   virtual bool may_be_deleted(const TopicPartition& /*partition*/, std::int64_t /*offset*/) const {
     return true;
   }
-  /// Notes the time with which a client has stamped the record with this number.
-  void note_timestamp(std::int64_t number, const std::string& topic, WallTime stamped);
-  /// Notes the most that the record with this number can take in a log.
-  void note_size(std::int64_t number, const client::ProducerRecord& record, bool is_compressed);
 
   /// Returns `earlier`, followed by `records` in the history's format.
   PolledRecords polled(std::span<const client::ConsumerRecord> records, PolledRecords earlier = {});
@@ -152,42 +158,31 @@ class WorkloadState {
   // These members change, and exist only in memory.
   TopicTable topics;
   checkers::HistoryRecorder recorder;
+  ProcessLedger processes;
+  RecordStamps stamps;
   GroupLedger groups;
-  std::map<TopicPartition, checkers::PartitionIndex> partition_ids;
-  std::int32_t next_process = 0;
   RemadeTopics remade;
-  /// The offset at which a consumer entered each log after reading another incarnation of the
-  /// topic, or below which records were deleted before their topic. No read has to return those.
-  std::map<checkers::PartitionIndex, std::int64_t> entered_at;
-  /// The partition that a record was sent to. It is tracked by record number, and only if topics
-  /// can be recreated. `settled` means that the record is in that partition and in no other.
-  struct SentTo {
-    checkers::PartitionIndex partition;
-    bool settled = false;
-  };
-  std::map<std::int64_t, SentTo> sent_to;
-  /// The records that were sent to one incarnation of a topic but read from another.
-  std::set<std::pair<checkers::PartitionIndex, std::int64_t>> strays;
   /// Maps the offset of each acknowledged record to the record's number.
   std::map<TopicPartition, std::map<std::int64_t, std::int64_t>> acknowledged;
-  /// Processes of the history that send with idempotence.
-  std::vector<std::int32_t> idempotent_processes;
-  std::vector<std::int32_t> unfenced_processes;          // Those that send without it.
-  std::vector<std::int32_t> read_uncommitted_processes;  // Only if there are transactions.
-  /// The most that a record can take in a log, by its number (topics/retained_topics.h).
-  std::map<std::int64_t, std::int32_t> record_bytes;
-  /// What a right wall clock showed when now() was zero. It is unset if no clock can be wrong.
-  std::optional<WallTime> wall_at_zero;
-  /// How far the timestamp of a record lay in the past when it was sent, by its number, and the
-  /// most of each topic. Records with a right timestamp have no entry.
-  std::map<std::int64_t, Duration> timestamp_lags;
-  std::map<std::string, Duration> longest_lags;
-  std::vector<checkers::ResetToEnd> resets;  // Their times count from the start of the workload.
   /// If this is set, clients finish their current operations and begin no new operations.
   bool stopping = false;
 
  private:
+  struct SentTo {
+    checkers::PartitionIndex partition;
+    bool is_settled = false;
+  };
+
+  checkers::PartitionIndex log_of(const TopicPartition& partition, const checkers::Subject& name);
+
   const RandomSource random_;
+  std::int32_t next_process_ = 0;
+  std::map<TopicPartition, checkers::PartitionIndex> sole_logs_;  // While no topic is recreated.
+  std::map<TopicPartition, std::set<checkers::PartitionIndex>> logs_;  // Of all incarnations.
+  std::map<checkers::PartitionIndex, std::int64_t> entered_at_;
+  std::map<std::int64_t, SentTo> sent_to_;  // By the record's number.
+  /// The records that were sent to one incarnation of a topic but read from another.
+  std::set<std::pair<checkers::PartitionIndex, std::int64_t>> strays_;
 };
 
 }  // namespace faultline::harness

@@ -44,7 +44,6 @@ class ProtocolView final : public ClusterView {
   };
 
   void run(Env& env);
-
   bool has_target(Target::Kind kind) const;
   client::ClientResult<client::Metadata> ask(client::Cluster& cluster, std::int32_t broker);
   void poll_broker(Env& env, std::int32_t broker);

@@ -123,8 +123,7 @@ class Player {
   ClientResult<> expect_difference(const Step& step) {
     has_differed_ = false;
     if (!state_.traits.may_respond_like_kafka) return {};
-    // Only `conformance` can give the later tests new brokers.
-    if (step.request.text_of("then") == "restart" && state_.next_test == nullptr)
+    if (step.request.text_of("then") == "restart" && !test_.may_break_cluster)
       return test_.end_as(TestResult::Outcome::skipped, "may break the cluster");
     difference_ = step;
     return {};
@@ -362,11 +361,9 @@ class Player {
     }
   }
 
-  // The admin removes these if the test ends early.
   void note_broker_settings(const Value& resource) {
     if (resource.find("configs") == nullptr) return;
-    std::vector<std::string>& keys =
-        state_.settings_of_scripts[test_.node][resource.text_of("resource_name")];
+    std::vector<std::string>& keys = test_.left_behind[resource.text_of("resource_name")];
     for (const Value& config : resource.find("configs")->as_list()) {
       const std::string key = config.text_of("name");
       if (config.number_of("config_operation", 0) == 0 && std::ranges::count(keys, key) == 0)

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "broker/client/consumer/share_consumer.h"
+#include "harness/systems/kafka/shares/share_ledger.h"
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/like.h"
 
@@ -38,23 +39,25 @@ std::string_view share_error_name(ErrorCode code) {
 
 class ShareMemberLoad {
  public:
-  ShareMemberLoad(Env& env, RunState& state, const ShareGroup& spec, MemberLife& life)
+  ShareMemberLoad(Env& env, RunState& state, ShareLedger& ledger, ShareMemberLife& life)
       : env_(env),
         state_(state),
-        spec_(spec),
+        spec_(ledger.spec()),
+        life_(life),
         node_(life.node),
         name_(std::to_string(life.starts++)),
         process_(state.new_process(life.node)),
-        lock_duration_(lock_duration_of(state.scenario, spec)),
-        times_(times_of(state.scenario, spec)),
-        ledger_(state.groups.shares.at(spec.name)),
+        lock_duration_(lock_duration_of(state.scenario, spec_)),
+        times_(times_of(state.scenario, spec_)),
+        ledger_(ledger),
         random_(state.client_source(life.node).child(name_).stream("share")) {
     life.process = process_;
+    life.first_request = ledger.history().requests.size();
   }
 
   Result<> run() {
-    for (std::uint64_t joins = 0; !ledger_.is_drained; ++joins) {
-      if (!ledger_.must_be_empty) TRY(stay(name_ + "." + std::to_string(joins)));
+    for (std::uint64_t joins = 0; !is_drained(); ++joins) {
+      if (!ledger_.must_be_empty()) TRY(stay(name_ + "." + std::to_string(joins)));
       TRY(rest(spec_.away));
     }
     return {};
@@ -66,6 +69,7 @@ class ShareMemberLoad {
     Time until;
   };
 
+  bool is_drained() const { return ledger_.phase() == ShareLedger::Phase::drained; }
   Time within(Duration time) const { return after(env_.clock.now(), time); }
 
   // A long pause ends with the workload, because the drain would take it for a stuck group.
@@ -98,7 +102,7 @@ class ShareMemberLoad {
     const Time leave_at =
         spec_.stay ? within(random_.between(spec_.stay->low, spec_.stay->high)) : no_deadline;
     const auto stays = [&] {
-      if (ledger_.is_drained || ledger_.must_be_empty) return false;
+      if (is_drained() || ledger_.must_be_empty()) return false;
       return state_.stopping || env_.clock.now() < leave_at;
     };
 
@@ -149,7 +153,7 @@ class ShareMemberLoad {
   }
 
   void record_request(const client::ShareExchange& exchange) {
-    std::vector<checkers::ShareRequest>& requests = history_of(state_, spec_).requests;
+    std::vector<checkers::ShareRequest>& requests = ledger_.history().requests;
     in_flight_[exchange.broker] = requests.size();
     requests.push_back({.process = process_,
                         .member = member_id_,
@@ -171,15 +175,14 @@ class ShareMemberLoad {
   }
 
   void record_response(const client::ShareExchange& exchange) {
-    checkers::ShareRequest& request =
-        history_of(state_, spec_).requests.at(in_flight_.at(exchange.broker));
+    checkers::ShareRequest& request = ledger_.history().requests.at(in_flight_.at(exchange.broker));
     request.ended = state_.now();
     if (const std::optional<client::ClientError>& error = exchange.error) {
       const bool is_lost = error->is_transport();
       request.outcome = is_lost ? history_outcome(*error) : share_outcome(error->code);
       request.error = client::code_name(*error);
       for (checkers::SharePart& part : request.parts) part.ack_outcome = request.outcome;
-      state_.groups.last_errors[spec_.name] = to_string(*error);
+      ledger_.note_error(to_string(*error));
       return;
     }
 
@@ -195,13 +198,13 @@ class ShareMemberLoad {
     state_.check_error(node_, {part.acknowledge_error, "an acknowledgement"});
     for (const checkers::ShareAck& ack : recorded.acks) {
       const bool counts = recorded.ack_outcome == Outcome::ok && !state_.stopping;
-      if (counts && ack.type == checkers::ShareAckType::accept) ++state_.groups.accepted;
+      if (counts && ack.type == checkers::ShareAckType::accept) ++life_.accepted;
     }
 
     auto record = part.records.begin();
     for (const auto& [first, last, count] : part.acquired) {
-      ledger_.delivered_at = state_.now();
-      note_share_start(state_, spec_, recorded.partition, first);
+      ledger_.note_delivery();
+      ledger_.note_start(recorded.partition, first);
       for (std::int64_t i = 0; i <= std::min(last - first, acquired_offsets_max); ++i) {
         recorded.delivered.push_back({first + i, count});
         if (record != part.records.end() && record->offset == first + i)
@@ -214,6 +217,7 @@ class ShareMemberLoad {
   Env& env_;
   RunState& state_;
   const ShareGroup& spec_;
+  ShareMemberLife& life_;
   const std::string& node_;
   const std::string name_;  // It differs for each start of the node.
   const std::int32_t process_;
@@ -229,23 +233,8 @@ class ShareMemberLoad {
 
 }  // namespace
 
-void run_share_member(Env& env, RunState& state, const ShareGroup& spec, MemberLife& life) {
-  std::ignore = ShareMemberLoad(env, state, spec, life).run();  // Only cancellation is an error.
-}
-
-void note_share_member(RunState& state, const std::string& node,
-                       checkers::ShareMemberEvent::Kind kind) {
-  const auto life = state.groups.members.find(node);
-  if (life == state.groups.members.end() || !life->second.process) return;
-  const std::int32_t process = *life->second.process;
-  for (checkers::ShareGroupHistory& group : state.recorder.shares().groups) {
-    if (group.name != node.substr(0, node.rfind('-'))) continue;
-    group.member_events.push_back({kind, process, state.now()});
-    if (kind != checkers::ShareMemberEvent::Kind::crashed) continue;
-    for (checkers::ShareRequest& request : group.requests) {
-      if (request.process == process && !request.ended) request.ended = state.now();
-    }
-  }
+void run_share_member(Env& env, RunState& state, ShareLedger& ledger, ShareMemberLife& life) {
+  std::ignore = ShareMemberLoad(env, state, ledger, life).run();  // Only cancellation is an error.
 }
 
 }  // namespace faultline::harness

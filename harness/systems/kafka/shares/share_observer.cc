@@ -3,12 +3,13 @@
 #include <algorithm>
 #include <charconv>
 
+#include "broker/client/admin/admin.h"
 #include "broker/client/admin/admin_groups.h"
 #include "broker/client/consumer/consumer.h"
+#include "harness/systems/kafka/shares/share_ledger.h"
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/workloads/payload.h"
-#include "harness/systems/kafka/workloads/setup_load.h"
 
 namespace faultline::harness {
 namespace {
@@ -63,17 +64,17 @@ Integer dead_letter_number(const client::ConsumerRecord& record, const std::stri
 
 class ShareGroupOperator {
  public:
-  ShareGroupOperator(Env& env, RunState& state, const ShareGroup& spec)
+  ShareGroupOperator(Env& env, RunState& state, ShareLedger& ledger)
       : env_(env),
         state_(state),
-        spec_(spec),
-        partitions_(state.partitions_of(spec.topics)),
-        ledger_(state.groups.shares.at(spec.name)),
-        random_(state.client_source(spec.name).stream("rewind")),
-        admin_(env, without_retries(share_observer_config(state)), spec.name) {}
+        spec_(ledger.spec()),
+        partitions_(state.partitions_of(spec_.topics)),
+        ledger_(ledger),
+        random_(state.client_source(spec_.name).stream("rewind")),
+        admin_(env, without_retries(share_observer_config(state)), spec_.name) {}
 
   Result<> run() {
-    for (Time rewind_at = next_rewind(); !state_.groups.are_shares_draining;) {
+    for (Time rewind_at = next_rewind(); ledger_.phase() == ShareLedger::Phase::working;) {
       record_progress();
       TRY(sleep_until(within(share_progress_interval)));
       if (env_.clock.now() < rewind_at) continue;
@@ -81,19 +82,20 @@ class ShareGroupOperator {
       rewind_at = next_rewind();
     }
 
-    note_share_partitions(state_, spec_);
-    ledger_.delivered_at = state_.now();
+    ledger_.note_partitions();
+    const Time began = state_.now();
     const Duration timeout = drain_timeout(state_, spec_);
-    while (!record_progress() && state_.now() < after(ledger_.delivered_at, timeout))
+    while (!record_progress() &&
+           state_.now() < after(std::max(began, ledger_.delivered_at()), timeout))
       TRY(sleep_until(within(share_view_interval)));
     // The response to the last acknowledgement may wait in a fetch.
     TRY(sleep_until(within(2 * share_fetch_wait)));
-    history_of(state_, spec_).drained_at = state_.now();
+    ledger_.history().drained_at = state_.now();
     record_progress();
 
     while (spec_.dead_letters && !succeeded(read_dead_letters()))
       TRY(sleep_until(within(share_view_interval)));
-    ledger_.is_drained = true;
+    ledger_.enter(ShareLedger::Phase::drained);
     return {};
   }
 
@@ -114,7 +116,7 @@ class ShareGroupOperator {
   bool succeeded(const client::ClientResult<>& result) {
     if (result) return true;
     state_.check_error(std::string(share_observer_name), result.error());
-    state_.groups.last_errors[spec_.name] = to_string(result.error());
+    ledger_.note_error(to_string(result.error()));
     return false;
   }
 
@@ -125,19 +127,16 @@ class ShareGroupOperator {
         client::GroupAdmin(admin_).share_offsets(spec_.name, within(state_.own_timeout()));
     if (!offsets) return succeeded(offsets.error());
 
-    checkers::ShareGroupHistory& history = history_of(state_, spec_);
+    checkers::ShareGroupHistory& history = ledger_.history();
     std::size_t finished = 0;
     for (const auto& [partition, said] : *offsets) {
       if (said.error != protocol::ErrorCode::none) continue;
       const checkers::PartitionIndex id = state_.history_partition(partition);
       history.progress.push_back({id, said.start_offset, said.lag, sent, state_.now()});
       if (said.start_offset < 0) continue;
-      note_share_start(state_, spec_, id, said.start_offset);
+      ledger_.note_start(id, said.start_offset);
       starts_[partition] = said.start_offset;
-      if (state_.groups.are_shares_draining && said.start_offset > ledger_.drained_to[partition]) {
-        ledger_.drained_to[partition] = said.start_offset;
-        ledger_.advanced_at = state_.now();
-      }
+      ledger_.note_progress(partition, said.start_offset);
       if (said.lag == 0) ++finished;
     }
     return finished == partitions_.size();
@@ -146,10 +145,10 @@ class ShareGroupOperator {
   // The first attempts meet members, and the coordinator has to refuse them.
   Result<> rewind() {
     for (int i = 0; i < rewind_attempts && !state_.stopping && !try_to_rewind(); ++i) {
-      ledger_.must_be_empty = true;
+      ledger_.demand_emptiness(true);
       TRY(sleep_until(within(share_view_interval)));
     }
-    ledger_.must_be_empty = false;
+    ledger_.demand_emptiness(false);
     return {};
   }
 
@@ -174,9 +173,8 @@ class ShareGroupOperator {
     }
 
     for (const TopicPartition& partition : affected) {
-      history_of(state_, spec_)
-          .resets.push_back({state_.history_partition(partition), offset, history_outcome(result),
-                             sent, state_.now()});
+      ledger_.history().resets.push_back({state_.history_partition(partition), offset,
+                                          history_outcome(result), sent, state_.now()});
     }
     return succeeded(result);
   }
@@ -197,8 +195,8 @@ class ShareGroupOperator {
       for (const client::ConsumerRecord& record : polled.records)
         letters.push_back(letter_of(record));
     }
-    history_of(state_, spec_).dead_letters = std::move(letters);
-    history_of(state_, spec_).has_all_dead_letters = true;
+    ledger_.history().dead_letters = std::move(letters);
+    ledger_.history().has_all_dead_letters = true;
     return {};
   }
 
@@ -230,15 +228,15 @@ class ShareGroupOperator {
 
 }  // namespace
 
-void run_share_observer(Env& env, RunState& state) {
+void run_share_observer(Env& env, RunState& state, std::deque<ShareLedger>& ledgers) {
   TaskGroup watchers(env.tasks);
   for (const std::string& broker : broker_names(state.scenario))
     watchers.spawn("share.leaders", [&, broker] { watch_leaders_at(env, state, broker); });
 
   TaskGroup operators(env.tasks);
-  for (const ShareGroup& spec : state.spec.share_groups) {
+  for (ShareLedger& ledger : ledgers) {
     operators.spawn("share.operator",
-                    [&] { std::ignore = ShareGroupOperator(env, state, spec).run(); });
+                    [&] { std::ignore = ShareGroupOperator(env, state, ledger).run(); });
   }
   operators.join();
 }

@@ -1,4 +1,4 @@
-// Gives the settings of each [[share_group]] to the brokers and to the checker.
+// Gives the settings of each [[share_group]] to the brokers.
 #include <algorithm>
 
 #include "base/text.h"
@@ -7,21 +7,10 @@
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/server_settings.h"
-#include "harness/systems/kafka/workloads/setup_load.h"
+#include "harness/systems/kafka/workloads/retrying_admin.h"
 
 namespace faultline::harness {
 namespace {
-
-// A group that starts at the end may skip any record until note_share_start() has been called.
-constexpr std::int64_t unknown_share_start = (std::int64_t{1} << 53) - 1;
-
-std::int32_t shortest_timer_percent(const Scenario& scenario) {
-  std::int64_t ppm = 100'000;
-  for (const FaultSpec& fault : scenario.faults) {
-    if (fault.kind == FaultKind::clock_drift) ppm = std::max(ppm, fault.ppm->high);
-  }
-  return static_cast<std::int32_t>(100'000'000 / (1'000'000 + ppm));
-}
 
 std::vector<client::ConfigChange> share_settings(const RunState& state, const ShareGroup& spec) {
   const Scenario& scenario = state.scenario;
@@ -46,47 +35,7 @@ std::vector<client::ConfigChange> share_settings(const RunState& state, const Sh
   return changes;
 }
 
-/// Returns the group's subscription of the partition, and adds it if the partition is new.
-checkers::ShareSubscription& subscription_of(RunState& state, const ShareGroup& spec,
-                                             checkers::PartitionIndex partition) {
-  std::vector<checkers::ShareSubscription>& all = history_of(state, spec).partitions;
-  const auto found = std::ranges::find(all, partition, &checkers::ShareSubscription::partition);
-  if (found != all.end()) return *found;
-  const std::string& topic = state.recorder.history().topic_partitions.at(partition).topic;
-  return all.emplace_back(checkers::ShareSubscription{
-      partition, spec.reset == StartAt::latest ? unknown_share_start : 0,
-      state.topics[topic].may_lose_committed || may_lose_share_state(state)});
-}
-
-}  // namespace
-
-bool may_lose_share_state(const RunState& state) {
-  return state.topics[metadata::offsets_topic].may_lose_committed;
-}
-
-void add_share_groups(RunState& state) {
-  const bool has_known_timers = state.traits.has_known_timers;
-  checkers::ShareHistory& shares = state.recorder.shares();
-  shares.view_lag = has_known_timers ? 100ms : 1000ms;
-  shares.timer_percent = shortest_timer_percent(state.scenario);
-  for (const ShareGroup& spec : state.spec.share_groups) {
-    state.groups.shares[spec.name] = {.max_locks = max_locks_of(state.scenario, spec)};
-    checkers::ShareGroupHistory& group = shares.groups.emplace_back();
-    group.name = spec.name;
-    group.lock_duration = lock_duration_of(state.scenario, spec);
-    group.delivery_limit = static_cast<std::int32_t>(delivery_limit_of(state.scenario, spec));
-    group.read_committed = spec.read_committed;
-    group.promises_dead_letters = spec.dead_letters && state.traits.writes_all_dead_letters;
-    group.request_linger = share_fetch_wait + (has_known_timers ? 1s : 5s);
-    note_share_partitions(state, spec);
-  }
-}
-
-checkers::ShareGroupHistory& history_of(RunState& state, const ShareGroup& spec) {
-  return state.recorder.shares().groups.at(
-      static_cast<std::size_t>(&spec - state.spec.share_groups.data()));
-}
-
+// Makes one attempt to set the group's settings. It succeeds once all brokers know them.
 client::ClientResult<> configure_share_group(Env& env, RunState& state, const ShareGroup& spec) {
   // Each request has its own time: on a slow network, all of them together exceed any one timeout.
   const auto deadline = [&] { return after(env.clock.now(), state.attempt_timeout()); };
@@ -116,29 +65,30 @@ client::ClientResult<> configure_share_group(Env& env, RunState& state, const Sh
   return {};
 }
 
-void note_share_start(RunState& state, const ShareGroup& spec, checkers::PartitionIndex partition,
-                      std::int64_t offset) {
-  std::int64_t& from = subscription_of(state, spec, partition).from;
-  // A group that has lost its state starts at the end again, and so may skip any record. So does
-  // one that has no member when its topic is made again.
-  if (!may_lose_share_state(state) && !any_admin_does(state.scenario, AdminAction::recreate_topic))
-    from = std::min(from, offset);
+}  // namespace
+
+bool may_lose_share_state(const RunState& state) {
+  return state.topics[metadata::offsets_topic].may_lose_committed;
 }
 
-void note_share_partitions(RunState& state, const ShareGroup& spec) {
-  for (const TopicPartition& partition : state.partitions_of(spec.topics))
-    subscription_of(state, spec, state.history_partition(partition));
+checkers::ShareGroupHistory& history_of(RunState& state, const ShareGroup& spec) {
+  return state.recorder.shares().groups.at(
+      static_cast<std::size_t>(&spec - state.spec.share_groups.data()));
 }
 
-void note_added_partition(RunState& state, const TopicPartition& partition) {
-  const checkers::PartitionIndex first = state.history_partition({partition.topic, 0});
-  for (const ShareGroup& spec : state.spec.share_groups) {
-    const auto has_started = [&](const checkers::ShareSubscription& subscribed) {
-      return subscribed.partition == first && subscribed.from != unknown_share_start;
-    };
-    if (std::ranges::any_of(history_of(state, spec).partitions, has_started))
-      note_share_start(state, spec, state.history_partition(partition), 0);
+bool set_up_share_group(RetryingAdmin& admin, RunState& state, const ShareGroup& spec) {
+  const AdminRequest request{"set up " + spec.name, protocol::ErrorCode::topic_already_exists};
+  if (spec.dead_letters) {
+    client::NewTopic wanted =
+        new_topic(state.scenario, {.name = dead_letter_topic(spec), .config = {}});
+    wanted.configs = {{"errors.deadletterqueue.group.enable", "true"},
+                      {"retention.ms", "-1"},
+                      {"retention.bytes", "-1"}};
+    state.topics.note_made(wanted.name, wanted.configs);
+    if (!admin.create(request, wanted)) return false;
   }
+  return admin.until_done(request,
+                          [&](Time) { return configure_share_group(admin.env(), state, spec); });
 }
 
 // A dead member keeps its partitions until its session has ended, and its records until their

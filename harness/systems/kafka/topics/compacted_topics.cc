@@ -23,6 +23,7 @@ Duration longest_final_read(const checkers::LogHistory& history) {
 }  // namespace
 
 void promise_compaction(RunState& state, checkers::LogPromises& promises) {
+  const Duration final_read = longest_final_read(state.recorder.history());
   // The history also includes the partitions of earlier topics with the same name.
   for (const auto& entry : state.recorder.history().topic_partitions) {
     const TopicPartition& partition = entry.second;
@@ -35,7 +36,7 @@ void promise_compaction(RunState& state, checkers::LogPromises& promises) {
            state.topic_values(partition.topic, key, "log.cleaner." + key, standard))
         ms = std::min<std::int64_t>(ms, std::stoll(std::string(text)));
       // Brokers count whole milliseconds.
-      return std::chrono::milliseconds(ms - 1) - longest_final_read(state.recorder.history());
+      return std::chrono::milliseconds(ms - 1) - final_read;
     };
 
     const auto deleted = state.deleted_below.find(partition);

@@ -22,15 +22,18 @@ std::string retention_gap(const RunState& state, const std::string& topic) {
 
 // Returns the time that the timestamp of a record shows.
 Time stamped_at(const RunState& state, const checkers::LogOperation& send, std::int64_t number) {
-  const auto lag = state.timestamp_lags.find(number);
-  return lag == state.timestamp_lags.end() ? send.invoked : send.invoked - lag->second;
+  return send.invoked - state.stamps.lag_of(number);
+}
+
+// Returns how much older than it is a record of the topic may look by its timestamp.
+Duration stamp_lag(const RunState& state, const std::string& topic) {
+  return state.topics[topic].has_create_time ? state.stamps.longest_lag(topic) : Duration{};
 }
 
 // Compaction may remove a young record in favour of a later one with an old timestamp. Its segment
 // then looks older, and may expire.
 bool may_age_by_compaction(const RunState& state, const std::string& topic) {
-  return state.topics[topic].compacts && state.longest_lags.contains(topic) &&
-         state.topics[topic].has_create_time;
+  return state.topics[topic].compacts && stamp_lag(state, topic) > 0s;
 }
 
 // Returns the highest age that a broker can see in a record of the topic by now.
@@ -41,18 +44,17 @@ Duration oldest_age(const RunState& state, const std::string& topic) {
   const Duration elapsed = state.now() - Time{} + age_error(state) + error.of_rate;
   if (state.traits.doubts_wall_clock && elapsed < own_grace) return elapsed;
 
-  const auto lag = state.longest_lags.find(topic);
-  const bool lags = lag != state.longest_lags.end() && state.topics[topic].has_create_time;
-  return elapsed + error.of_steps + (lags ? lag->second : Duration{});
+  return elapsed + error.of_steps + stamp_lag(state, topic);
 }
 
-bool has_all_sizes(const RunState& state, checkers::PartitionIndex partition) {
-  return std::ranges::all_of(state.recorder.history().records,
-                             [&](const checkers::LogRecord& record) {
-                               // The positions of consumers are records too, and have no value.
-                               return record.partition != partition || record.value == 0 ||
-                                      state.record_bytes.contains(record.value);
-                             });
+std::set<checkers::PartitionIndex> partitions_without_all_sizes(const RunState& state) {
+  std::set<checkers::PartitionIndex> partitions;
+  for (const checkers::LogRecord& record : state.recorder.history().records) {
+    // The positions of consumers are records too, and have no value.
+    if (record.value != 0 && !state.stamps.bytes_of(record.value))
+      partitions.insert(record.partition);
+  }
+  return partitions;
 }
 
 }  // namespace
@@ -98,15 +100,20 @@ bool has_expired_below(const RunState& state, const TopicPartition& partition,
 }
 
 void promise_retention(RunState& state, checkers::LogPromises& promises) {
+  std::optional<std::set<checkers::PartitionIndex>> unsized;
+  const auto lacks_sizes = [&](checkers::PartitionIndex partition) {
+    if (!unsized) unsized = partitions_without_all_sizes(state);
+    return unsized->contains(partition);
+  };
   for (const auto& [partition, log_start] : state.deleted_below) {
     checkers::RetentionPolicy& policy = promises.retention.emplace_back(
         checkers::RetentionPolicy{state.history_partition(partition), log_start, log_start});
-    const std::int64_t requested = state.requested_below[partition];
+    const std::int64_t requested = state.requested_below(partition);
     if (log_start <= requested) continue;
 
     const RetentionLimits limits = retention_limits(state, partition.topic);
     std::string gap = retention_gap(state, partition.topic);
-    if (gap.empty() && limits.bytes && !has_all_sizes(state, policy.partition))
+    if (gap.empty() && limits.bytes && lacks_sizes(policy.partition))
       gap = "transactions and retries without idempotence take space that no client sees";
     // In the simulator the log start moves on after the final read, over compacted records too.
     if (gap.empty() && limits.age && state.traits.reports_deletions &&
@@ -123,7 +130,7 @@ void promise_retention(RunState& state, checkers::LogPromises& promises) {
       state.run.result.exemptions.push_back({"retention of " + to_string(partition), gap});
     }
   }
-  for (const auto& [partition, offset] : state.entered_at)
+  for (const auto& [partition, offset] : state.entries())
     promises.retention.push_back({partition, offset, offset});
 }
 
@@ -135,9 +142,7 @@ void add_ages_and_sizes(const RunState& state, const checkers::LogPromises& prom
     if (policy.retention || policy.retention_bytes) limited.insert(policy.partition);
   }
   for (const auto& [index, partition] : history.topic_partitions) {
-    if (!state.longest_lags.contains(partition.topic) ||
-        !state.topics[partition.topic].has_create_time)
-      continue;
+    if (stamp_lag(state, partition.topic) == 0s) continue;
     lagging.insert(index);
     if (state.topics[partition.topic].compacts) limited.insert(index);
   }
@@ -150,8 +155,8 @@ void add_ages_and_sizes(const RunState& state, const checkers::LogPromises& prom
       history.attributes[r].timestamp = lagging.contains(history.records[r].partition)
                                             ? stamped_at(state, send, history.records[r].value)
                                             : send.invoked;
-      const auto bytes = state.record_bytes.find(history.records[r].value);
-      if (bytes != state.record_bytes.end()) history.attributes[r].bytes = bytes->second;
+      if (const auto bytes = state.stamps.bytes_of(history.records[r].value))
+        history.attributes[r].bytes = *bytes;
     }
   }
 }

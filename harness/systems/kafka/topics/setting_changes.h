@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -31,20 +32,17 @@ class SettingChanges {
 
  private:
   struct Change {
-    std::string topic;
-    std::string key;
     std::string value;
     Time begun;
     Time ended{};
     Outcome outcome = Outcome::unknown;
-
-    bool concerns(std::string_view of_topic, std::string_view of_key) const {
-      return topic == of_topic && key == of_key;
-    }
   };
-  bool is_overwritten(const Change& change) const;
+  using Numbers = std::vector<std::size_t>;
+
+  bool is_overwritten(std::size_t number, const Numbers& of_setting) const;
 
   std::vector<Change> changes_;
+  std::map<std::pair<std::string, std::string>, Numbers> numbers_;  // By topic and key.
 };
 
 }  // namespace faultline::harness

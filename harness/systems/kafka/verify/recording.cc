@@ -93,10 +93,9 @@ void Recording::count(const checkers::LogOperation& completed) {
   const std::string& client = history.names.processes.at(completed.process);
   if (completed.kind == rebalance) achieved_.owned[client] = records.size();
   const auto is_past_start = [](const checkers::LogRecord& record) { return record.offset > 0; };
-  const bool has_worked =
-      groups.members.contains(client)
-          ? completed.kind == commit && std::ranges::any_of(records, is_past_start)
-          : completed.kind == poll && !records.empty();
+  const bool has_worked = members.contains(client) ? completed.kind == commit &&
+                                                         std::ranges::any_of(records, is_past_start)
+                                                   : completed.kind == poll && !records.empty();
   if (is_ok && has_worked) achieved_.working.insert(client);
 }
 

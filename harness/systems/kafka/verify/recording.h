@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "harness/systems/kafka/clients/end_reader.h"
+#include "harness/systems/kafka/clients/member_life.h"
 #include "harness/systems/kafka/clients/workload_state.h"
 #include "harness/systems/kafka/verify/plan.h"
 #include "runtime/env.h"
@@ -103,6 +104,7 @@ class Recording final : public WorkloadState {
   std::uint64_t partition_changes = 0;
   bool lacks_right = false;  // Whether any client has got an error of authorization.
   EndReader end_reader{*this};
+  std::map<std::string, MemberLife> members;  // Of the writer and of the groups, by name.
 
  private:
   void count(const checkers::LogOperation& completed);

@@ -217,7 +217,7 @@ void Verification::spawn(const std::string& name, const std::function<void(Env&)
 template <class Kind>
 void Verification::spawn(const std::string& name, const Kind& spec, std::int64_t index,
                          void (*body)(Env&, WorkloadState&, const Kind&, MemberLife&)) {
-  MemberLife& life = recording_.groups.members[name];
+  MemberLife& life = recording_.members[name];
   life.node = name;
   life.index = index;
   life.sender = std::is_same_v<Kind, Producer> ? Recording::writer_number : senders_++;
@@ -284,7 +284,7 @@ Result<> Verification::let_groups_catch_up() {
     for (const auto& [group, required] : recording_.groups.required) {
       if (required.empty()) continue;
       std::string name = "the group " + group;
-      if (wanted.empty()) recording_.last_errors[name] = recording_.groups.last_errors[group];
+      if (wanted.empty()) recording_.last_errors[name] = recording_.groups.last_error(group);
       learn_ends(name);
       return name;
     }

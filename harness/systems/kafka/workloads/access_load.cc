@@ -1,13 +1,15 @@
 #include "harness/systems/kafka/workloads/access_load.h"
 
 #include <algorithm>
+#include <vector>
 
 #include "broker/client/admin/admin_users.h"
 #include "broker/protocol/messages/create_partitions.h"
 #include "broker/protocol/messages/create_topics.h"
 #include "broker/protocol/messages/fetch.h"
 #include "broker/protocol/messages/produce.h"
-#include "harness/systems/kafka/workloads/setup_load.h"
+#include "harness/systems/kafka/workloads/workload.h"
+#include "harness/systems/kafka/workloads/workload_list.h"
 
 namespace faultline::harness {
 namespace {
@@ -58,7 +60,25 @@ client::ClientResult<ErrorCode> ask_for(client::Connection& broker, acl::Operati
   return code_of_first(TRY(broker.call(request, by_name)).results);
 }
 
+// The admins' nodes make the attempts, and the secure cluster counts them.
+class AccessAttemptsWorkload final : public Workload {
+ public:
+  using Workload::Workload;
+
+  std::vector<Minimum> minimums() const override {
+    const SecureCluster* const cluster = state_.security;
+    if (cluster == nullptr) return {};
+    return {{"users' attempts have both passed and been refused",
+             std::min(cluster->attempts_passed, cluster->attempts_refused),
+             state_.spec.checks.min_access_attempts}};
+  }
+};
+
 }  // namespace
+
+std::unique_ptr<Workload> make_access_attempts_workload(ScenarioClients& clients) {
+  return std::make_unique<AccessAttemptsWorkload>(clients);
+}
 
 Time AccessLoad::deadline() const { return after(env_.clock.now(), state_.own_timeout()); }
 

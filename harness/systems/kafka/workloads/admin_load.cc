@@ -32,24 +32,27 @@ constexpr std::int64_t min_insync_max = 3;
 
 class AdminLoad {
  public:
-  AdminLoad(Env& env, RunState& state, const Admin& spec, const std::string& node,
-            std::uint64_t starts)
+  AdminLoad(Env& env, RunState& state, const Admin& spec, AdminLife& life, AdminLedger& ledger)
       : env_(env),
         state_(state),
         spec_(spec),
-        node_(node),
-        pauses_(state.client_source(node).child(std::to_string(starts)).stream("pause")),
-        actions_(state.client_source(node).child(std::to_string(starts)).stream("action")),
-        topics_(env, state, node),
+        life_(life),
+        ledger_(ledger),
+        node_(life.node),
+        pauses_(state.client_source(node_).child(std::to_string(life.starts)).stream("pause")),
+        actions_(state.client_source(node_).child(std::to_string(life.starts)).stream("action")),
+        topics_(env, state, node_),
         admin_(topics_.admin),
-        access_(env, state, node, topics_.admin_once, actions_) {}
+        access_(env, state, node_, topics_.admin_once, actions_) {
+    ++life.starts;
+  }
 
   void run() {
     // Finish the topic recreations that an earlier start of this client began.
     for (const auto& [topic, id] : state_.remade.unfinished(node_))
       remake_topic(env_, state_, admin_, node_, topic, id);
     undo_script();
-    if (state_.finished_admins.contains(node_)) return;
+    if (life_.has_finished) return;
     if (spec_.once) return act_once();
     while (!state_.stopping) {
       const Duration wait =
@@ -68,7 +71,7 @@ class AdminLoad {
   using Outcome = client::ClientResult<>;
 
   void count(AdminAction action, const Outcome& outcome) {
-    AdminTally& tally = state_.admin_actions[{spec_.name, action}];
+    AdminLedger::Tally& tally = ledger_.tallies[{spec_.name, action}];
     tally.done += outcome ? 1 : 0;
     if (outcome) return;
     state_.check_error(node_, outcome.error());
@@ -86,15 +89,16 @@ class AdminLoad {
         steps.emplace_back([this, action, script] { count(action, play(script)); });
     }
 
-    std::optional<std::size_t>* const shared = state_.next_test;
+    std::optional<std::size_t>* const shared = ledger_.series.next;
     std::size_t next = shared != nullptr ? shared->value() : 0;
     while (next < steps.size() && !state_.stopping && (shared == nullptr || !needs_new_brokers_))
       steps[next++]();
     if (state_.stopping)
-      state_.on_test({"the remaining tests", TestResult::Outcome::undecided, "the time was over"});
+      ledger_.series.on_result(
+          {"the remaining tests", TestResult::Outcome::undecided, "the time was over"});
     if (shared != nullptr)
       *shared = next < steps.size() && !state_.stopping ? std::optional(next) : std::nullopt;
-    state_.finished_admins.insert(node_);
+    life_.has_finished = true;
   }
 
   Time deadline() const { return topics_.deadline(); }
@@ -156,21 +160,23 @@ class AdminLoad {
       if (result.outcome == unsupported) result.detail = outcome.error().unlisted_request;
     }
     needs_new_brokers_ = result.outcome == undecided || result.has_broken_cluster;
-    state_.on_test(result);
+    ledger_.series.on_result(result);
   }
 
   Outcome test(std::string_view name, const std::function<Outcome(ConformanceTest&)>& steps,
                int attempts_left = 2) {
-    ConformanceTest one(env_, state_, node_, admin_, actions_);
+    ConformanceTest one(env_, state_, node_, admin_, actions_, ++ledger_.tests_begun,
+                        life_.left_behind);
     one.result.name = name;
     one.is_alone = spec_.once;
+    one.may_break_cluster = ledger_.series.next != nullptr;
     Outcome outcome = steps(one);
     // A coordinator that is still loading, for example, says nothing about the test.
     const bool is_repeated = spec_.once && attempts_left > 0 && !outcome && !one.has_ended() &&
                              !outcome.error().is_transport() && outcome.error().retriable();
     if (spec_.once && !is_repeated) publish(one, outcome);
     // A script that runs to its end removes its settings itself.
-    if (outcome) state_.settings_of_scripts.erase(node_);
+    if (outcome) life_.left_behind.clear();
     undo_script();
     one.clean_up();
     return is_repeated ? test(name, steps, attempts_left - 1) : outcome;
@@ -178,10 +184,10 @@ class AdminLoad {
 
   // A throttle of one byte a second, for example, would make the next test fail.
   void undo_script() {
-    for (const auto& [broker, keys] : state_.settings_of_scripts[node_]) {
+    for (const auto& [broker, keys] : life_.left_behind) {
       if (!topics_.remove_settings(broker, keys)) return;
     }
-    state_.settings_of_scripts.erase(node_);
+    life_.left_behind.clear();
   }
 
   TopicPartition sample_partition() {
@@ -291,6 +297,8 @@ class AdminLoad {
   Env& env_;
   RunState& state_;
   const Admin& spec_;
+  AdminLife& life_;
+  AdminLedger& ledger_;
   const std::string& node_;
   // These members change, and exist only in memory.
   RandomStream pauses_;
@@ -304,9 +312,8 @@ class AdminLoad {
 
 }  // namespace
 
-void run_admin(Env& env, RunState& state, const Admin& spec, const std::string& node,
-               std::uint64_t& starts) {
-  AdminLoad(env, state, spec, node, starts++).run();
+void run_admin(Env& env, RunState& state, const Admin& spec, AdminLife& life, AdminLedger& ledger) {
+  AdminLoad(env, state, spec, life, ledger).run();
 }
 
 }  // namespace faultline::harness

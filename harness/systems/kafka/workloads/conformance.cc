@@ -34,14 +34,16 @@ bool proves_nothing(const client::ClientError& error) {
 }  // namespace
 
 ConformanceTest::ConformanceTest(Env& env, RunState& run_state, const std::string& sender,
-                                 client::Admin& of_node, RandomStream& stream)
+                                 client::Admin& of_node, RandomStream& stream, std::uint32_t number,
+                                 ScriptSettings& of_admin)
     : state(run_state),
       admin(of_node),
       cluster(of_node.cluster()),
       random(stream),
-      name("conformance-" + std::to_string(++run_state.conformance_tests)),
+      name("conformance-" + std::to_string(number)),
       partition{name, 0},
       node(sender),
+      left_behind(of_admin),
       env_(env) {}
 
 void ConformanceTest::clean_up() {

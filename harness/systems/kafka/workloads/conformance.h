@@ -14,8 +14,10 @@
 // have ended.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <initializer_list>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -23,8 +25,13 @@
 #include "broker/client/coordinator.h"
 #include "broker/client/producer/batch.h"
 #include "harness/systems/kafka/run_state.h"
+#include "harness/systems/kafka/workloads/test_series.h"
 
 namespace faultline::harness {
+
+/// The keys of the dynamic settings that a script may have left behind, by the id of their broker.
+/// An empty id stands for the whole cluster.
+using ScriptSettings = std::map<std::string, std::vector<std::string>>;
 
 /// An error from any member function means that the test cannot continue. All member functions
 /// except expect() suspend.
@@ -33,8 +40,9 @@ class ConformanceTest {
   template <class T = void>
   using Step = client::ClientResult<T>;
 
+  /// `number` is unique in the run.
   ConformanceTest(Env& env, RunState& run_state, const std::string& sender, client::Admin& of_node,
-                  RandomStream& random);
+                  RandomStream& random, std::uint32_t number, ScriptSettings& of_admin);
   /// Tries to delete the test's topic, and ignores any failure.
   void clean_up();
 
@@ -94,6 +102,8 @@ class ConformanceTest {
   const std::string name;  // The name of the test's group, transactional id and topic.
   const TopicPartition partition;
   const std::string& node;
+  ScriptSettings& left_behind;     // The admin removes these if the test ends early.
+  bool may_break_cluster = false;  // Only `conformance` can give the later tests new brokers.
   bool is_alone = false;  // It is one of a series, so no wait may last until the faults have ended.
   TestResult result;
   bool has_ended() const { return has_ended_; }  // Whether end_as() was called.

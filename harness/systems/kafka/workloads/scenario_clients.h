@@ -1,83 +1,89 @@
-// ScenarioClients runs our own clients against any broker implementation. First an admin client
-// creates the topics. Then the scenario's clients run their workload. At the end a final reader
-// reads everything.
+// ScenarioClients owns the workloads of a run (workload.h), and takes them through its phases
+// together. They work against any implementation of a broker.
 #pragma once
 
-#include <deque>
+#include <cstdint>
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
-#include "harness/systems/kafka/clients/end_reader.h"
-#include "harness/systems/kafka/liveness_failure.h"
-#include "harness/systems/kafka/workloads/setup_load.h"
+#include "harness/systems/kafka/clients/member_life.h"
+#include "harness/systems/kafka/run_state.h"
+#include "harness/systems/kafka/workloads/test_series.h"
+#include "harness/systems/kafka/workloads/workload.h"
 
 namespace faultline::harness {
 
 class ScenarioClients {
  public:
-  /// Adds the clients' nodes to the run. `state` outlives this.
+  /// Makes the workloads, which add their nodes to the run. `state` outlives this.
   explicit ScenarioClients(RunState& state);
   ScenarioClients(const ScenarioClients&) = delete;
   ScenarioClients& operator=(const ScenarioClients&) = delete;
 
-  /// Runs the world. Returns: whether the topics were made in time.
-  bool create_topics();
+  // --- for the workloads ---
+
+  RunState& state() const { return state_; }
+  /// Adds a node whose program ends soon after WorkloadState::stopping is set. The final reads wait
+  /// for that. A node that they must not wait for is added to the run itself.
+  sim::NodeId add_client(const std::string& name, sim::Program program);
+  /// Adds the `count` clients of a table. Their state, by node, goes into `lives`.
+  template <class Table>
+  void add_members(const Table& table, std::map<std::string, MemberLife>& lives,
+                   void (*program)(Env&, WorkloadState&, const Table&, MemberLife&)) {
+    for (std::int64_t i = 0; i < table.count; ++i) {
+      const std::string node = node_name(table.name, i);
+      MemberLife& life = lives[node] = {.node = node, .index = i, .sender = new_sender()};
+      add_client(node,
+                 [this, &table, &life, program](Env& env) { program(env, state_, table, life); });
+    }
+  }
+  static std::string node_name(const std::string& table, std::int64_t index);
+  /// Allocates an id for the sender of records (record_number.h).
+  std::uint32_t new_sender() { return senders_++; }
+  /// Returns whether no node of add_client() is running.
+  bool have_ended() const;
+
+  // --- for the deployment ---
+
+  /// Runs the world. Returns: whether the topics and all else were made in time.
+  bool set_up();
+  /// Returns a sentence that names a client and a request which it needs in vain, or an empty
+  /// string.
+  std::string unlisted_request() const;
   void create_topics_again(Duration delay);
-  /// Starts the observers. The harness starts the scenario's own clients.
   void start();
   /// Records whether any client has sent or read a record so far. This excludes the final reader,
   /// which runs later in a fault-free cluster.
   void note_end_of_workload();
   /// Lets the clients finish their current operations. From now on, groups must make progress.
   void stop();
-  /// Runs the world until the clients have ended, the final reads are made, and the share groups
-  /// have drained. The time of their own work does not count towards `deadline`.
+  /// Runs the world until the clients have ended, and each workload has finished. The time of their
+  /// own work does not count towards `deadline`.
   /// Returns: the deadline for what follows, or nothing if they did not finish in time.
   std::optional<Time> finish(Time deadline);
 
-  /// Returns how many sender ids have been allocated (record_number.h).
+  /// Returns them in the order of workload_list.h.
+  const std::vector<std::unique_ptr<Workload>>& workloads() const { return workloads_; }
+  /// Returns how many sender ids have been allocated.
   std::uint32_t senders() const { return senders_; }
-  /// Returns whether a write and a commit of each group have begun since then, and succeeded.
-  bool have_worked_since(Time since) const;
-  /// Returns a failure if no write that began after `since` has succeeded, and one of them has
-  /// failed after `overdue` or has been waiting since then.
-  LivenessFailure refused_writes(Time since, Time overdue) const;
-  const FinalReads& reads() const { return reads_; }
-  const EndReader& end_reader() const { return end_reader_; }
+  TestSeries& tests() { return tests_; }
   Time stopped_at() const { return stopped_at_; }
   bool have_achieved() const { return have_achieved_; }
   bool have_finished() const { return have_finished_; }
 
  private:
-  struct Client {
-    std::string name;
-    sim::NodeId node = sim::no_node;
-    std::uint64_t count = 0;  // The number of starts of a consumer or an admin.
-  };
-
-  template <class MakeProgram>
-  void add_group(const std::string& name, std::int64_t count, MakeProgram make_program);
-  template <class Kind, class State>
-  void add_members(const Kind& spec, void (*program)(Env&, State&, const Kind&, MemberLife&));
-  bool have_ended(std::size_t clients) const;
-  bool drain_share_groups();
-
-  // These members never change.
+  // These members do not change after the construction.
   RunState& state_;
-  Run& run_;
   std::uint32_t senders_ = 0;
-  sim::NodeId setup_ = sim::no_node;
-  sim::NodeId operator_ = sim::no_node;
-  sim::NodeId reader_ = sim::no_node;
-  sim::NodeId end_reader_node_ = sim::no_node;
-  sim::NodeId share_observer_ = sim::no_node;
-  std::size_t first_share_member_ = 0;  // An index of clients_.
+  std::vector<sim::NodeId> clients_;
+  std::vector<std::unique_ptr<Workload>> workloads_;
+  std::vector<Workload*> in_order_of_finish_;
   // These members change, and exist only in memory.
-  EndReader end_reader_{state_};
-  std::deque<Client> clients_;
-  FinalReads reads_;
+  TestSeries tests_;
   Time stopped_at_{};
-  SetUpProgress set_up_;
   bool have_achieved_ = false;
   bool have_finished_ = false;
 };

@@ -1,23 +1,18 @@
-// The first and the last client of a run. The first creates the topics before the workload. The
-// last writes to every partition to prove that the healed system makes progress, and then reads all
-// records.
+// The harness's own clients that several parts of a run use: one that makes a topic again, and two
+// that prove that a healed cluster makes progress. final_reads.cc has those of the final reads.
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
+#include <set>
 #include <string>
+#include <vector>
 
 #include "broker/client/admin/admin.h"
 #include "harness/systems/kafka/run_state.h"
 #include "runtime/env.h"
 
 namespace faultline::harness {
-
-struct SetUpProgress {
-  Time stepped_at{};  // When the last topic or share group was made.
-  bool done = false;
-};
-
-/// Creates the scenario's topics, retrying until they exist. Then sets `progress.done`.
-void run_setup(Env& env, RunState& state, SetUpProgress& progress);
 
 /// Deletes and recreates the topic `name`, which has this id. Retries until the new topic is
 /// established. `node` must have announced the deletion. Returns early only if its process ends.
@@ -26,8 +21,9 @@ void remake_topic(Env& env, RunState& state, client::Admin& admin, const std::st
 
 /// The progress of the final reads.
 struct FinalReads {
-  std::size_t written = 0;  // The number of partitions that accepted a write.
-  std::size_t read = 0;     // The number of partitions that were read to their end.
+  std::size_t written = 0;               // The number of partitions that accepted a write.
+  std::size_t read = 0;                  // The number of partitions that were read to their end.
+  std::set<TopicPartition> read_to_end;  // After all clients had ended. Their log starts are known.
   bool done = false;
   std::string last_error;
   /// The time of the attempts that have succeeded, and of the current one as far as it has come.

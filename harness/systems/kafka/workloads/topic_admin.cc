@@ -55,14 +55,12 @@ ClientResult<> TopicAdmin::delete_records(
     return client::ClientError(protocol::ErrorCode::offset_not_available, "the log is empty");
 
   const std::int64_t offset = choose(*start, *end);
-  for (std::int64_t* below : {&state_.deleted_below[partition], &state_.requested_below[partition]})
-    *below = std::max(*below, offset);
+  state_.note_requested_deletion(partition, offset);
   TRY(admin.delete_records(partition, offset, deadline()));
 
   // The request may have reached either the old or the new topic with this name.
   if (!life || state_.remade.life(partition.topic) != life) return {};
-  std::int64_t& gone_below = state_.gone_below[partition];
-  gone_below = std::max(gone_below, offset);
+  state_.note_confirmed_deletion(partition, offset);
   return {};
 }
 

@@ -86,7 +86,6 @@ TEST_CASE("expiries: a producer id is unknown exactly if its transactional id ca
     RandomStream random(seed);
     ExpiringRun run({});
     RunState& state = run.bare.state;
-    state.groups.members["w-0"].node = "w-0";
     const auto gets = [&](client::ObservedCall call, protocol::ErrorCode code) {
       state.observe("w-0", call);
       call.code = code;
@@ -105,7 +104,7 @@ TEST_CASE("expiries: a producer id is unknown exactly if its transactional id ca
     gets(commit, protocol::ErrorCode::invalid_producer_id_mapping);
 
     INFO("seed " << seed);
-    CHECK(state.unexpected_errors.empty() == (idle >= 20s));
+    CHECK(state.errors.unexpected().empty() == (idle >= 20s));
     excused += idle >= 20s ? 1 : 0;
   }
   CHECK(excused > 5);
@@ -129,7 +128,7 @@ TEST_CASE("expiries: retention may delete exactly the records that are old, or c
       settings.emplace_back("topic[0].config.message.timestamp.type='LogAppendTime'");
     ExpiringRun run(settings);
     RunState& state = run.bare.state;
-    state.wall_at_zero = WallTime{};
+    state.stamps.note_true_clock(WallTime{});
     run.world.run_for(10s);
 
     std::vector<Stamped> log;
@@ -142,7 +141,8 @@ TEST_CASE("expiries: retention may delete exactly the records that are old, or c
       const auto send =
           state.recorder.invoke_send(1, state.now(), std::span(&record, 1), std::span(&keyed, 1));
       state.recorder.complete_send(send, state.now(), checkers::Outcome::ok, std::span(&offset, 1));
-      state.note_timestamp(record.value, "t", WallTime{} + (state.now() - Time{}) - lag);
+      state.stamps.note_timestamp(record.value, "t", WallTime{} + (state.now() - Time{}) - lag,
+                                  state.now());
       has_old_stamp |= keeps_timestamps && lag > 0s;
       log.push_back({keeps_timestamps ? state.now() - lag : state.now(), keyed.key});
       run.world.run_for(1s * random.between(std::int64_t{0}, std::int64_t{4}));
@@ -178,9 +178,9 @@ TEST_CASE("expiries: only compaction with old timestamps exempts a log from its 
   ExpiringRun run(settings);
   RunState& state = run.bare.state;
   REQUIRE_FALSE(state.traits.reports_deletions);
-  state.wall_at_zero = WallTime{};
+  state.stamps.note_true_clock(WallTime{});
   run.world.run_for(20s);
-  state.note_timestamp(1, "t", WallTime{} + (has_old_stamp ? 5s : 20s));
+  state.stamps.note_timestamp(1, "t", WallTime{} + (has_old_stamp ? 5s : 20s), state.now());
   state.deleted_below[{"t", 0}] = 3;
 
   checkers::LogPromises promises;

@@ -52,8 +52,9 @@ TEST_CASE(
   const checkers::PartitionIndex old_log = state.history_partition(partition, first);
   const checkers::PartitionIndex new_log = state.history_partition(partition, second);
   REQUIRE(old_log != new_log);
-  state.sent_to[7] = {.partition = old_log};
-  state.sent_to[8] = {.partition = old_log, .settled = true};
+  state.note_sent(old_log, 7);
+  state.note_sent(old_log, 8);
+  state.note_settled(8);
   state.note_read(old_log, 7);
   REQUIRE(state.recorder.history().operations.empty());
   for (int times = 0; times < 2; ++times) {

@@ -1,6 +1,20 @@
-#include "harness/systems/kafka/workloads/action_load.h"
+// The workload of the [[action]] tables. Its node is not in the topology, so no fault hits it.
+#include <fmt/format.h>
 
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/scenario/problems.h"
+#include "harness/systems/kafka/omissions.h"
+#include "harness/systems/kafka/workloads/scenario_clients.h"
 #include "harness/systems/kafka/workloads/topic_admin.h"
+#include "harness/systems/kafka/workloads/workload.h"
+#include "harness/systems/kafka/workloads/workload_list.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {
@@ -8,14 +22,22 @@ namespace {
 
 using client::ClientResult;
 
+struct ActionOutcome {
+  bool is_done = false;
+  bool is_moving = false;  // A reassignment was accepted, and has not been seen to complete.
+  std::string last_error{};
+};
+
 class ActionLoad {
  public:
   ActionLoad(Env& env, RunState& state) : env_(env), state_(state), topics_(env, state, node_) {}
 
-  void run() {
+  // Begins each action at its time, and retries it until the cluster accepts or refuses it, or the
+  // workload ends.
+  void run(std::vector<ActionOutcome>& outcomes) {
     TaskGroup tasks(env_.tasks);
     for (std::size_t i = 0; i < state_.spec.actions.size(); ++i)
-      tasks.spawn("load.action", [this, i] { perform(state_.spec.actions[i], state_.actions[i]); });
+      tasks.spawn("load.action", [&, i] { perform(state_.spec.actions[i], outcomes[i]); });
     tasks.join();
     lift_throttles();
   }
@@ -98,8 +120,45 @@ class ActionLoad {
   TopicAdmin topics_;
 };
 
+class TimedActionsWorkload final : public Workload {
+ public:
+  explicit TimedActionsWorkload(ScenarioClients& clients)
+      : Workload(clients), outcomes_(state_.spec.actions.size()) {
+    if (outcomes_.empty()) return;
+    node_ = clients.add_client(std::string(operator_name),
+                               [this](Env& env) { ActionLoad(env, state_).run(outcomes_); });
+  }
+
+  void start() override {
+    if (node_ != sim::no_node) state_.world.restart(node_, Duration{});
+  }
+
+  void check(OmissionList& omissions) override {
+    for (std::size_t i = 0; i < outcomes_.size(); ++i) {
+      const std::string_view kind = name_of(state_.spec.actions[i].kind);
+      const ActionOutcome& outcome = outcomes_[i];
+      omissions.count_action(kind, outcome.is_done ? 1 : 0);
+      if (outcome.is_moving)
+        omissions.add(
+            OmissionList::Kind::action,
+            {item_path("action", i) + " (reassign) was not seen to complete during the workload",
+             "", true});
+      if (!outcome.is_done)
+        omissions.add(OmissionList::Kind::action,
+                      {fmt::format("{} ({}) was not accepted", item_path("action", i), kind),
+                       outcome.last_error});
+    }
+  }
+
+ private:
+  std::vector<ActionOutcome> outcomes_;  // In the order of the scenario's tables.
+  sim::NodeId node_ = sim::no_node;
+};
+
 }  // namespace
 
-void run_actions(Env& env, RunState& state) { ActionLoad(env, state).run(); }
+std::unique_ptr<Workload> make_timed_actions_workload(ScenarioClients& clients) {
+  return std::make_unique<TimedActionsWorkload>(clients);
+}
 
 }  // namespace faultline::harness
