@@ -265,9 +265,9 @@ def test_a_short_delay_does_not_replace_a_long_one():
 
 
 def test_a_thread_is_known_by_its_new_name():
-    rename = 'ctypes.CDLL(None).prctl(15, b"starting"); time.sleep(1)\n        if sys.argv'
+    first_name = 'def named():\n        ctypes.CDLL(None).prctl(15, b"starting"); time.sleep(1)'
     store = python(
-        RACY.replace("if sys.argv", rename).replace(
+        RACY.replace("def named():", first_name).replace(
             "not in stored", "not in stored and time.time() > began + 2"
         )
     )
