@@ -180,11 +180,16 @@ void Run::report(checkers::Finding finding) {
   if (is_waived(finding)) return;
   add_sighting(finding);
 
-  const bool is_failure = std::ranges::count(scenario.tolerate, finding.anomaly) == 0;
+  // A scenario may tolerate a workload that did too little, but not a system that never came up.
+  const bool is_of_set_up =
+      deployment_ != nullptr && !is_set_up_ && finding.anomaly == checkers::anomaly::vacuous;
+  const bool is_failure =
+      is_of_set_up || !std::ranges::contains(scenario.tolerate, finding.anomaly);
   Broken& rule = broken_[checkers::rank_of(finding.anomaly)];
   if (rule.counts.empty())
     rule.counts.push_back({finding.anomaly, is_failure, 0, is_of_command(finding)});
   ++rule.counts.front().count;
+  rule.counts.front().failure |= is_failure;
   if (is_failure && rule.findings.size() < findings_spelled_out)
     rule.findings.push_back(std::move(finding));
 }
@@ -507,11 +512,11 @@ bool Run::has_applied_no_rule() const {
 
 RunResult Run::conclude() {
   report_idle_faults();
-  if (!is_set_up_ && deployment_ != nullptr && broken_.empty())
+  const auto is_silent = [](const auto& rule) { return rule.second.findings.empty(); };
+  if (!is_set_up_ && deployment_ != nullptr && std::ranges::all_of(broken_, is_silent))
     report({.anomaly = std::string(checkers::anomaly::vacuous),
             .sentence = "the system did not become ready"});
   report_history();
-  const auto is_silent = [](const auto& rule) { return rule.second.findings.empty(); };
   if (result.has_failed_check && std::ranges::all_of(broken_, is_silent)) {
     const std::string why = "a check had failed, or the clients had not got going in time";
     if (result.episodes == 0)

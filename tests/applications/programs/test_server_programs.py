@@ -209,6 +209,13 @@ def test_an_operator_replaces_a_server_that_stops_on_damage(keys, files, folder)
     assert reported("data/store-0/log").read_text() == "intact\n"
 
 
+@pytest.mark.parametrize("script", ["echo no such table; exit 1", "echo no such table; sleep 99"])
+def test_a_server_that_never_came_up_has_tested_nothing_whatever_is_tolerated(script, folder):
+    head = 'checker = "set"\nchecks.tolerate = ["vacuous"]'
+    text = run(1, server(script, 'ready.within = "2s"'), client(), head=head)
+    assert text.startswith("tested nothing") and "no such table" in text
+
+
 def test_a_server_that_does_not_start_after_its_own_replacement_makes_no_progress(folder):
     store = server(CAREFUL, "count = 3\nactions.replace = 'true'")
     assert "no-progress" in run(3, store, client(), faults=[TRUNCATES])
