@@ -10,6 +10,8 @@
 #include <fstream>
 #include <memory>
 
+#include "base/names/printable.h"
+#include "base/utf8.h"
 #include "harness/campaign/masked_output.h"
 
 namespace faultline::harness {
@@ -22,6 +24,25 @@ struct CloseFile {
 
 bool write_file(const std::filesystem::path& path, std::string_view content) {
   return static_cast<bool>(std::ofstream(path, std::ios::binary) << content << std::flush);
+}
+
+Result<std::string> read_at_most(const std::string& path, std::size_t mebibytes) {
+  const std::unique_ptr<std::FILE, CloseFile> input(std::fopen(path.c_str(), "rb"));
+  if (!input)
+    return Error(errno == ENOENT ? Errc::not_found : Errc::io_error,
+                 path + ": " + std::strerror(errno));
+
+  std::string text;
+  std::array<char, 16 * 1024> block{};
+  while (const std::size_t count = std::fread(block.data(), 1, block.size(), input.get())) {
+    text.append(block.data(), count);
+    if (text.size() > mebibytes << 20)
+      return Error(Errc::too_large, path + ": this input is larger than the limit of " +
+                                        std::to_string(mebibytes) + " MiB");
+  }
+  if (std::ferror(input.get()) != 0)
+    return Error(Errc::io_error, path + ": " + std::strerror(errno));
+  return text;
 }
 
 }  // namespace
@@ -80,24 +101,19 @@ Result<std::string> load_text_in(const std::string& folder, const std::string& n
   return load_text(std::filesystem::path(folder) / name, bytes);
 }
 
-Result<std::string> read_whole_input(const std::string& path) {
-  // The scenario of a long run holds some thousand faults, which are a few hundred kilobytes.
-  constexpr std::size_t bytes_max = 16 << 20;
-  const std::unique_ptr<std::FILE, CloseFile> input(std::fopen(path.c_str(), "rb"));
-  if (!input)
-    return Error(errno == ENOENT ? Errc::not_found : Errc::io_error,
-                 path + ": " + std::strerror(errno));
+Result<std::string> read_whole_input(const std::string& path) { return read_at_most(path, 16); }
 
-  std::string text;
-  std::array<char, 16 * 1024> block{};
-  while (const std::size_t count = std::fread(block.data(), 1, block.size(), input.get())) {
-    text.append(block.data(), count);
-    if (text.size() > bytes_max)
-      return Error(Errc::too_large, path + ": this input is larger than the limit of 16 MiB");
+Result<std::string> read_stored_file(const std::string& path) { return read_at_most(path, 1024); }
+
+std::string file_name_from(std::string_view name) {
+  std::string plain;
+  while (!name.empty()) {
+    const std::string_view letter =
+        name.substr(0, std::max<std::size_t>(utf8_character_bytes(name), 1));
+    plain += letter == "/" || printable(letter) != letter ? "-" : letter;
+    name.remove_prefix(letter.size());
   }
-  if (std::ferror(input.get()) != 0)
-    return Error(Errc::io_error, path + ": " + std::strerror(errno));
-  return text;
+  return plain;
 }
 
 }  // namespace faultline::harness

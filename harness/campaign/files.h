@@ -37,5 +37,12 @@ Result<std::string> load_text_in(const std::string& folder, const std::string& n
 /// Reads a whole file or pipe. Errors: not_found, io_error; too_large beyond 16 MiB. Each error
 /// detail begins with the path.
 Result<std::string> read_whole_input(const std::string& path);
+/// Like read_whole_input(), for a file that Faultline has written. That may be many times as large
+/// as its input, because it has escapes and each sampled fault. The limit is 1 GiB.
+Result<std::string> read_stored_file(const std::string& path);
+
+/// Returns a user's name as a part of a file name: without '/', control characters and bytes that
+/// are not UTF-8, which neither the list of a folder's files nor JSON could give back.
+std::string file_name_from(std::string_view name);
 
 }  // namespace faultline::harness

@@ -39,7 +39,9 @@ Corpus::Corpus(const std::filesystem::path& root, const harness::Scenario& profi
 }
 
 void Corpus::load(const std::filesystem::path& file, const harness::Scenario& profile) {
-  const Result<std::string> text = harness::load_text(file);
+  std::error_code ignored;
+  if (!std::filesystem::is_regular_file(file, ignored)) return;
+  const Result<std::string> text = read_stored_file(file);
   if (!text || file.stem() != fmt::format("{:016x}", hash_text(*text))) return;
   harness::ReadScenario read = harness::read_scenario(*profile.system, *text, profile.name, {},
                                                       nullptr, IdleRuleNames::accepted);

@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
 #include "harness/report/artifact.h"
 #include "harness/report/evidence_folder.h"
@@ -50,7 +51,8 @@ bool can_replay(const Scenario& scenario) {
 }
 
 Result<std::string> keep_history_and_logs(const RunResult& result) {
-  const std::string wanted = default_evidence_folder() + "/" + result.sampled.name + "-real-time";
+  const std::string wanted =
+      default_evidence_folder() + "/" + file_name_from(result.sampled.name) + "-real-time";
   const EvidenceFolder folder = TRY(EvidenceFolder::reserve(wanted, wanted + "-run-"));
   TRY(write_history_and_logs(folder.path(), result));
   return folder.path();

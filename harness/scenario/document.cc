@@ -1,7 +1,11 @@
 #include "harness/scenario/document.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
+
+#include "base/names/printable.h"
+#include "base/utf8.h"
 
 namespace faultline::harness {
 namespace {
@@ -43,16 +47,21 @@ bool Node::operator==(const Node& other) const {
 }
 
 bool has_tables(const Node& node) {
-  return node.kind == Node::Kind::table ||
-         (!node.items.empty() && node.items.front().kind == Node::Kind::table);
+  const auto is_table = [](const Node& one) { return one.kind == Node::Kind::table; };
+  return is_table(node) || (!node.items.empty() && std::ranges::all_of(node.items, is_table));
 }
 
 std::string value_text(const Node& node) {
   if (node.kind == Node::Kind::text) return quote_text(node.text);
   if (node.kind == Node::Kind::boolean) return node.number != 0 ? "true" : "false";
   if (node.kind == Node::Kind::floating) return node.text;
-  if (node.kind != Node::Kind::array) return std::to_string(node.number);
   std::string text;
+  if (node.kind == Node::Kind::table) {
+    for (const Node::Entry& entry : node.entries)
+      text += (text.empty() ? "" : ", ") + quote_key(entry.key) + " = " + value_text(entry.value);
+    return "{" + text + "}";
+  }
+  if (node.kind != Node::Kind::array) return std::to_string(node.number);
   for (const Node& item : node.items) text += (text.empty() ? "" : ", ") + value_text(item);
   return "[" + text + "]";
 }
@@ -65,6 +74,14 @@ std::string toml_text(const Node& root) {
   std::string text;
   add_toml(root, "", text);
   return text;
+}
+
+std::string toml_comment(std::string_view text) {
+  if (text.ends_with('\n')) text.remove_suffix(1);
+  std::string comment;
+  for (const auto line : std::views::split(text, '\n'))
+    comment += line.empty() ? "\n" : "# " + printable(std::string_view(line)) + "\n";
+  return comment;
 }
 
 const Node* Node::find(std::string_view key) const {
@@ -107,8 +124,12 @@ std::string to_string(const Problem& problem, std::string_view file) {
 
 std::string quote_text(std::string_view text) {
   std::string quoted = "\"";
-  for (const char c : text) {
-    if (c == '"' || c == '\\') {
+  for (std::size_t bytes = 0; !text.empty(); text.remove_prefix(std::max<std::size_t>(bytes, 1))) {
+    bytes = utf8_character_bytes(text);
+    const char c = text.front();
+    if (bytes == 0) {
+      quoted += "\uFFFD";
+    } else if (c == '"' || c == '\\') {
       quoted += '\\';
       quoted += c;
     } else if (c == '\n') {
@@ -119,7 +140,7 @@ std::string quote_text(std::string_view text) {
       quoted += digits[static_cast<unsigned char>(c) >> 4];
       quoted += digits[static_cast<unsigned char>(c) & 15];
     } else {
-      quoted += c;
+      quoted += text.substr(0, bytes);
     }
   }
   return quoted + "\"";

@@ -64,16 +64,19 @@ std::string to_string(const Problem& problem, std::string_view file);
 
 /// Returns whether the node is a table or an array of tables.
 bool has_tables(const Node& node);
-/// Returns the value in TOML syntax. Requires: not has_tables().
+/// Returns the value in TOML syntax, on one line.
 std::string value_text(const Node& node);
 /// Like value_text(), but without quotes around a text.
 std::string plain_text(const Node& node);
 /// Returns a whole TOML file. In each table the values come before the subtables, as TOML requires.
 std::string toml_text(const Node& root);
+/// Returns the lines of `text` as comments, without the characters that TOML forbids there.
+std::string toml_comment(std::string_view text);
 
 /// Returns `key` in TOML syntax, quoted only if necessary.
 std::string quote_key(std::string_view key);
-/// Returns `text` as a quoted TOML string.
+/// Returns `text` as a quoted TOML string. TOML is UTF-8, so any other byte, which only a file name
+/// or a variable can bring in, becomes U+FFFD.
 std::string quote_text(std::string_view text);
 
 }  // namespace faultline::harness

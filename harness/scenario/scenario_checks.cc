@@ -58,12 +58,9 @@ class ScenarioChecker {
 
  private:
   void check_faults() {
-    std::set<std::string> ids;
     for (std::size_t i = 0; i < scenario_.faults.size(); ++i) {
       const FaultSpec& fault = scenario_.faults[i];
       const std::string path = item_path("fault", i);
-      if (!fault.id.empty() && !ids.insert(fault.id).second)
-        problems_.add(path + ".id", "another fault has the same id");
       if (fault.occurrence > 1 && fault.when.empty())
         problems_.add(path + ".occurrence", "this counts a probe: name it with when = ...");
       if (fault.turn > 0 && !topology_.has_turns && !has_episodes(scenario_))
@@ -300,6 +297,15 @@ class ScenarioChecker {
 };
 
 }  // namespace
+
+void check_fault_ids(const Scenario& scenario, Problems& problems) {
+  std::set<std::string> ids;
+  for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
+    const std::string& id = scenario.faults[i].id;
+    if (!id.empty() && !ids.insert(id).second)
+      problems.add(item_path("fault", i) + ".id", "another fault has the same id");
+  }
+}
 
 void check_scenario(const Scenario& scenario, Problems& problems) {
   scenario.system->check(scenario, problems);

@@ -32,6 +32,8 @@ ReadScenario read_scenario(const System& system, std::string_view text, std::str
   if (cluster != nullptr && has_episodes(read.scenario))
     system.hosting().borrow_programs(read.scenario, *cluster);
   if (problems.all_was_parsed()) check_scenario(read.scenario, problems);
+  if (problems.all_was_parsed() && idle == IdleRuleNames::refused)
+    check_fault_ids(read.scenario, problems);
 
   read.notes = problems.notes();
   read.problems = std::move(problems).take();
@@ -63,6 +65,7 @@ Result<const System*> system_named(std::span<const System* const> systems, std::
 std::vector<Problem> problems_of(const Scenario& scenario) {
   Problems problems;
   check_scenario(scenario, problems);
+  check_fault_ids(scenario, problems);
   return std::move(problems).take();
 }
 

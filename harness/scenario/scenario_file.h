@@ -21,8 +21,8 @@ struct ReadScenario {
   std::vector<Problem> notes{};  // See Problems::note().
 };
 
-/// Whether reading refuses the names of rules that have no effect (rule_names.h). A stored scenario
-/// of an earlier version may have some.
+/// Whether reading refuses the names of rules that have no effect (rule_names.h), and faults that
+/// share an id. A stored scenario may have both.
 enum class IdleRuleNames : std::uint8_t { refused, accepted };
 
 /// Reads `text`. `name` is the scenario's name if the file states none. `settings` are KEY=VALUE
@@ -42,7 +42,10 @@ Result<const System*> system_named(std::span<const System* const> systems, std::
 /// Checks the scenario as a whole. Reports unknown names, faults without a target, and anything
 /// that the system rejects.
 void check_scenario(const Scenario& scenario, Problems& problems);
-/// Like check_scenario(), but for a scenario without a file.
+/// Reports faults that share an id. A stored scenario is not checked for that, because a family of
+/// [chaos] may give one of its faults the id of a stated one, and that run must replay.
+void check_fault_ids(const Scenario& scenario, Problems& problems);
+/// Makes both checks, for a scenario without a file.
 std::vector<Problem> problems_of(const Scenario& scenario);
 
 /// Returns the scenario as a document, without the values that equal their defaults.

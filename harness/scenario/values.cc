@@ -148,7 +148,8 @@ void read_value(const Source& source, Duration& value) {
 
   const auto duration =
       source.node.kind == Node::Kind::text ? parse_duration(source.node.text) : std::nullopt;
-  if (!duration) {
+  // The longest duration is written back as "forever".
+  if (!duration || (*duration == forever && !source.limits.may_be_forever)) {
     return source.expected(std::string("a duration such as \"250ms\" or \"1m30s\"") +
                            (source.limits.may_be_forever ? ", or \"forever\"" : ""));
   }
