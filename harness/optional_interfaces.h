@@ -51,6 +51,8 @@ struct ExternalProgram {
   bool is_isolated = true;
   /// The names of the variables that it takes from the shell. No report stores their values.
   std::vector<std::string> inherited_variables{};
+  /// What the scenario names but does not contain, such as "the program python3 server.py".
+  std::vector<std::string> needs{};
 
   bool operator==(const ExternalProgram&) const = default;
 };

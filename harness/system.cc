@@ -125,8 +125,9 @@ ExternalProgram property_program(const std::vector<std::string>& words,
                                  const std::string& directory) {
   std::string text;
   for (const std::string& word : words) text += shell_quote(word) + " ";
-  return {text + "\nin " + directory +
-          ", as the check of a property, with your files and your network"};
+  return {.description = text + "\nin " + directory +
+                         ", as the check of a property, with your files and your network",
+          .needs = {"the program " + text + "for a property"}};
 }
 
 std::vector<ExternalProgram> external_programs_of(const Scenario& scenario) {

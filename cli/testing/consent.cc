@@ -9,6 +9,7 @@
 
 #include "base/text.h"
 #include "harness/campaign/files.h"
+#include "harness/report/replay.h"
 #include "harness/system.h"
 
 namespace faultline::cli {
@@ -53,9 +54,12 @@ bool is_part_of_report(const std::string& file) {
     return std::filesystem::exists(path.parent_path() / name, ignored);
   };
   const bool is_in_assessment = has_neighbor("index.html") && has_neighbor("no-fault.toml");
+  const bool is_of_campaign =
+      file.ends_with(harness::campaign_scenario_suffix) && has_neighbor("index.html");
   // A hunt stores its scenarios one or two directories below hunt.json.
-  return is_in_assessment || has_neighbor("report.html") || has_neighbor("report.json") ||
-         has_neighbor("../hunt.json") || has_neighbor("../../hunt.json");
+  return is_in_assessment || is_of_campaign || has_neighbor("report.html") ||
+         has_neighbor("report.json") || has_neighbor("../hunt.json") ||
+         has_neighbor("../../hunt.json");
 }
 
 Result<> get_consent(const std::string& file, const harness::Scenario& scenario, bool is_given) {

@@ -5,7 +5,6 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "base/shell_quote.h"
 #include "base/text.h"
 #include "cli/testing/consent.h"
 #include "cli/testing/scenario_input.h"
@@ -126,13 +125,6 @@ Result<FailureAndSource> failure_and_source(const FailureArgument& argument) {
   failure.seed = argument.seed.value_or(failure.seed);
   failure.program = argument.program.name;
   failure.settings = argument.settings;
-
-  failure.command = shell_quote(failure.program) + " run " + shell_quote(file) + " --seed " +
-                    std::to_string(failure.seed);
-  for (const std::string& setting : argument.settings)
-    failure.command += " --set " + shell_quote(setting);
-  for (const std::string& name : argument.bugs) failure.command += " --bug " + shell_quote(name);
-  if (!argument.cluster.empty()) failure.command += " --cluster " + shell_quote(argument.cluster);
   return FailureAndSource{std::move(failure),
                           is_report || argument.is_from_folder || is_part_of_report(file)};
 }

@@ -20,6 +20,7 @@
 #include "harness/hunt/folder.h"
 #include "harness/hunt/hunt.h"
 #include "harness/hunt/profiles.h"
+#include "harness/report/replay.h"
 #include "harness/scenario/rule_names.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/scenario/text_values.h"
@@ -297,6 +298,8 @@ void print_hunt(const TestProgram& program, const harness::Tally& tally, const s
   fmt::print("{}\n", headline_for(stdout, concluded, tally.impact.any()));
   if (tally.impact.any() && tally.causes.empty())
     fmt::print("The profiles allow that loss, so it is no finding.\n");
+  if (tally.has_finding_beside_loss())
+    fmt::print("The profiles allow this loss, so it is no finding: {}.\n", tally.headline());
   fmt::print("{} in {:.0f} s ({} forked, {} tested nothing), {:.0f} s simulated; {} states{}\n",
              runs_text(tally.runs), tally.seconds, tally.forked, tally.vacuous,
              tally.simulated_seconds, tally.states.size(), probes_text(tally));
@@ -385,12 +388,18 @@ Result<> hunt_with_progress(const HuntOptions& options, harness::Options plan,
         verdict_of(run)));
     if (run.rule.empty() || options.no_reports) return;
     // Only the first run of a cause gets a report, and the profile alone cannot replay the others.
-    const std::string file = fmt::format("{}/failed/{}.toml", folder, attempt.seed);
-    const Result<> saved = harness::save_attempt(file, attempt);
+    const Result<std::string> saved = harness::save_failed_run(folder, attempt);
     progress.say(saved ? fmt::format("         to replay it: {} run {} --seed {} --allow-commands",
-                                     shell_quote(options.program.name), shell_quote(file),
-                                     attempt.seed)
+                                     shell_quote(options.program.name),
+                                     harness::path_word(folder + "/" + *saved), attempt.seed)
                        : saved.error().detail);
+  };
+
+  plan.on_failure = [&](const harness::Attempt& attempt) -> Result<std::string> {
+    if (options.no_reports) return std::string();
+    const std::string file = TRY(harness::save_failed_run(folder, attempt));
+    return fmt::format("{} --seed {}", harness::replay_command(options.program.name, file),
+                       attempt.seed);
   };
 
   plan.on_undecided = [&](const harness::Attempt& attempt) {
@@ -427,6 +436,7 @@ Result<> hunt_with_progress(const HuntOptions& options, harness::Options plan,
     return harness::report_cause(folder, options.program.name, cause, failure, why);
   };
 
+  TRY(harness::mark_earlier_causes(folder, latest));
   TRY(harness::save_tally(folder, latest));
   latest = TRY(harness::hunt(plan));
   if (latest.was_interrupted) progress.say("interrupted; the same command resumes from the corpus");

@@ -99,7 +99,7 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
   sub->add_flag("--live", options.live,
                 "For one seed: print a line for each change of state, such as a new leader");
   sub->add_option("--out", options.out,
-                  "The folder for the report; with several seeds, it also gets an index.html")
+                  "The folder for the reports; several seeds or files also get an index.html")
       ->type_name("DIR");
   sub->add_option("--trace", options.trace,
                   "Write every event of the run to this file (one seed only)")

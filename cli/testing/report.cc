@@ -15,6 +15,7 @@
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
 #include "harness/report/index.h"
+#include "harness/report/replay.h"
 #include "reports/conclusion.h"
 #include "reports/html/ci.h"
 #include "reports/html/exports.h"
@@ -50,7 +51,7 @@ Result<std::string> html_of(const FailureArgument& argument, reports::Conclusion
   if (!written && written.error() == Errc::io_error)
     conclusion.record_output("report.html", written.error());
   Result<std::string> page =
-      written ? harness::load_text(folder + "/report.html") : written.error();
+      written ? harness::read_stored_file(folder + "/report.html") : written.error();
   std::filesystem::remove_all(folder);
   return page;
 }
@@ -65,7 +66,12 @@ Result<std::string> single_report(const ReportOptions& options, reports::Conclus
   std::string page = TRY(html_of(options.failure, conclusion));
   const Result<reports::Summary> summary = reports::summary_in(page);
   if (!summary) return Error(Errc::malformed, options.failure.path + ": " + summary.error().detail);
-  if (format == "html") return page;
+  if (format == "html") {
+    if (options.out.empty() || harness::is_stream(options.out)) return page;
+    const std::string name = std::filesystem::path(options.out).filename().string();
+    return reports::with_command(std::move(page),
+                                 harness::command_for_page_at(summary->command, name));
+  }
   if (format == "svg") return reports::picture_in(page);
   if (format == "dot") return reports::dot_of_report(page);
   if (format == "perfetto") return reports::trace_of_report(page);
@@ -95,12 +101,13 @@ Result<std::string> index_report(const ReportOptions& options, reports::Conclusi
   std::string lines;
   std::vector<std::string> objects;
   std::vector<reports::TestCase> cases;
-  for (const auto& [path, summary] : entries) {
-    lines += fmt::format("{}\n  {}: {}\n", (folder / path / "report.html").string(),
+  for (const auto& [path, summary, is_old] : entries) {
+    const char* const age = is_old ? " (old)" : "";
+    lines += fmt::format("{}{}\n  {}: {}\n", (folder / path / "report.html").string(), age,
                          verdict_text(summary.verdict, summary.impact), summary.headline);
     objects.push_back(summary_json(summary));
     cases.push_back(test_case_of(summary));
-    cases.back().name = path;
+    cases.back().name = path + age;
   }
 
   if (entries.empty())

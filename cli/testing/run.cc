@@ -12,6 +12,7 @@
 #include "cli/common/conclude.h"
 #include "cli/common/interruption.h"
 #include "cli/testing/run_findings.h"
+#include "cli/testing/run_folder.h"
 #include "cli/testing/run_input.h"
 #include "cli/testing/run_output.h"
 #include "cli/testing/run_seeds.h"
@@ -39,28 +40,6 @@ Result<> trace_seed(const RunOptions& options, const RunInput& input) {
   });
 }
 
-bool has_campaign_report(const RunOptions& options, const RunInput& input) {
-  return !options.out.empty() && input.seeds.size() > 1;
-}
-
-void save_campaign(const RunOptions& options, const RunInput& input, const RunTotals& totals,
-                   bool is_one_of_several, reports::Conclusion& conclusion) {
-  reports::Overview overview = totals.campaign.overview(conclusion, totals.seconds,
-                                                        command_for(options, input.file, "SEED"));
-  // Files in different folders may have the same name.
-  if (is_one_of_several) overview.name = input.file;
-  conclusion.record_output("--out", harness::save_overview(options.out, overview));
-}
-
-// Writes index.html and returns a row with its path or the error. Call this after the reports are
-// written, because the page links to them.
-reports::Row write_campaign_report(const RunOptions& options, reports::Conclusion& conclusion) {
-  const Result<> written = harness::write_index(options.out);
-  conclusion.record_output("--out", written);
-  return {written ? "campaign" : "no report",
-          written ? options.out + "/index.html" : written.error().detail};
-}
-
 // The verdict is yellow for an expected failure or a loss.
 std::string verdict_line(const RunOptions& options, const reports::Conclusion& conclusion,
                          const harness::Campaign& campaign) {
@@ -82,9 +61,16 @@ ExitCode run_one(const RunOptions& options, RunInput input, const Interruption& 
 
   RunFindings findings = findings_of(options, input, totals, conclusion);
   RunOutput& output = findings.output;
-  if (has_campaign_report(options, input)) {
-    save_campaign(options, input, totals, false, conclusion);
-    output.notes.push_back(write_campaign_report(options, conclusion));
+  if (!options.out.empty()) {
+    const bool is_campaign = input.seeds.size() > 1;
+    if (is_campaign)
+      save_campaign(options, input, totals, scenario.name, interruption, findings, conclusion);
+    if (!interruption.requested()) mark_earlier_reports(options, input, findings, conclusion);
+    if (is_campaign) {
+      output.notes.push_back(write_campaign_report(options, conclusion));
+    } else if (const Result<> refreshed = harness::refresh_index(options.out); !refreshed) {
+      conclusion.record_output("--out", refreshed);
+    }
   }
   if (!options.trace.empty() && !interruption.requested())
     conclusion.record_output("--trace", trace_seed(options, input));
@@ -116,7 +102,7 @@ class SeveralRuns {
     for (const RunInput& input : inputs_) {
       if (!interruption.requested()) run_next(input, interruption);
     }
-    if (has_campaign_report(options_, inputs_.front()))
+    if (!options_.out.empty())
       print_at_once(options_,
                     reports::rows_text(std::vector{write_campaign_report(options_, conclusion_)}));
     if (interruption.requested()) conclusion_.interrupt();
@@ -138,7 +124,11 @@ class SeveralRuns {
     const bool is_investigated = options_.verbose || options_.shrink || !options_.out.empty() ||
                                  !can_replay(input.failure.scenario);
     if (is_investigated) findings = findings_of(options_, input, totals, own);
-    if (has_campaign_report(options_, input)) save_campaign(options_, input, totals, true, own);
+    if (!options_.out.empty()) {
+      // Files in different folders may have the same name.
+      save_campaign(options_, input, totals, input.file, interruption, findings, own);
+      if (!interruption.requested()) mark_earlier_reports(options_, input, findings, own);
+    }
     if (!options_.trace.empty() && !interruption.requested())
       own.record_output("--trace", trace_seed(options_, input));
 
@@ -244,11 +234,12 @@ ExitCode run(const RunOptions& options) {
   for (const RunInput& input : *inputs) {
     if (!prepare_runs(input.failure.scenario)) return ExitCode::usage;
   }
-  if (!can_write_artifacts(options, inputs->front()) || !prepare_conclusion(options.ci))
-    return ExitCode::usage;
-
   // The output for a folder always has the same format, however many files the folder holds.
   const bool is_one_file = files.size() == 1 && files.front().path == options.scenarios.front();
+  const bool has_index = !is_one_file || inputs->front().seeds.size() > 1;
+  if (!can_write_artifacts(options, inputs->front(), has_index) || !prepare_conclusion(options.ci))
+    return ExitCode::usage;
+
   const Interruption interruption;
   return is_one_file ? run_one(options, inputs->front(), interruption)
                      : SeveralRuns(options, *inputs).run(interruption);

@@ -21,10 +21,11 @@ namespace faultline::cli {
 namespace {
 
 // Returns the failure of the displayed seed, after a few seconds of shrinking and explaining. With
-// --shrink, the failure is shrunk as far as possible. With --out, its artifact is written.
+// --shrink, the failure is shrunk as far as possible. With --out, its artifact is written. An empty
+// `rule` leaves the choice to investigate().
 harness::Failure failure_to_show(const RunOptions& options, const RunInput& input,
                                  const harness::SeedReport& report, const RunTotals& totals,
-                                 reports::Conclusion& conclusion) {
+                                 reports::Conclusion& conclusion, const std::string& rule = {}) {
   using enum harness::InvestigateOptions::Shrinking;
   const bool interrupted = totals.interrupted;
   harness::Failure failure = input.failure;
@@ -33,7 +34,7 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
                .seed = report.seed,
                .program = failure.program,
                .settings = failure.settings};
-  failure.command = command_for(options, input.file, report.seed);
+  if (failure.rule.empty() && report.has_violation()) failure.rule = rule;
   if (!failure.hash.empty()) failure.recorded_hash = report.hash;
   if (!report.divergence.empty()) failure.rule = harness::failure::not_deterministic;
 
@@ -54,7 +55,7 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
   const bool stays_unshrunk = repeats || tolerated || killed || options.no_shrink;
 
   harness::InvestigateOptions how{.must_fail = false, .jobs = options.jobs, .branches = 5};
-  if (!options.out.empty()) how.out = artifact_folder(options, scenario, report.seed);
+  if (!options.out.empty()) how.out = artifact_folder(options, input, report.seed);
   // A report promises a replay, so its run is made again to see whether it diverges.
   if (options.out.empty()) how.record = totals.record_of(report.seed);
   if (options.shrink && !interrupted) {
@@ -118,6 +119,7 @@ void add_real_run(const RunOptions& options, const RunInput& input, const RunTot
   for (const auto& [seed, answer] : totals.answers) {
     if (answer.artifact && !options.out.empty())
       conclusion.record_output("--out", answer.artifact->result());
+    if (answer.artifact && !answer.artifact->error) findings.folders[seed] = answer.artifact->path;
   }
 
   const harness::SeedReport* shown = totals.campaign.seed_to_show();
@@ -152,17 +154,19 @@ void add_real_run(const RunOptions& options, const RunInput& input, const RunTot
 
 // Only a report has the logs of servers that are programs, so their run gets one in any case.
 reports::Row report_of_valid_run(const RunOptions& options, const RunInput& input,
-                                 const RunTotals& totals, reports::Conclusion& conclusion) {
+                                 const RunTotals& totals, RunFindings& findings,
+                                 reports::Conclusion& conclusion) {
   if (!topology_of(input.failure.scenario).has_server_programs)
     return {"no report",
             "nothing was found; `report` writes one for any run, and --history its history"};
   harness::Failure failure = input.failure;
   failure.seed = input.seeds.first;
-  const Result<harness::Failure> written = investigate_in_terminal(
-      failure, {.out = artifact_folder(options, failure.scenario, failure.seed),
-                .must_fail = false,
-                .record = totals.record_of(failure.seed)});
+  const Result<harness::Failure> written =
+      investigate_in_terminal(failure, {.out = artifact_folder(options, input, failure.seed),
+                                        .must_fail = false,
+                                        .record = totals.record_of(failure.seed)});
   conclusion.record_output("--out", written ? Result<>() : written.error());
+  if (written) findings.folders[failure.seed] = written->written_to;
   return written ? reports::Row{"report", written->written_to + "/report.html"}
                  : reports::Row{"no report", written.error().detail};
 }
@@ -191,7 +195,7 @@ RunFindings findings_of(const RunOptions& options, const RunInput& input, const 
   // artifact, or for shrinking.
   const bool asked = input.seeds.size() == 1 || !options.out.empty() || options.shrink;
   if (shown == nullptr && input.seeds.size() == 1 && !options.out.empty() && !totals.interrupted)
-    output.notes.push_back(report_of_valid_run(options, input, totals, conclusion));
+    output.notes.push_back(report_of_valid_run(options, input, totals, findings, conclusion));
   if (shown == nullptr || !(asked || is_failure(conclusion.verdict()))) return findings;
 
   const auto began = std::chrono::steady_clock::now();
@@ -211,6 +215,7 @@ RunFindings findings_of(const RunOptions& options, const RunInput& input, const 
     const std::string page = failure.written_to + "/report.html";
     output.notes.push_back({"report", page});
     findings.failure_page = page;
+    findings.folders[shown->seed] = failure.written_to;
   }
   if (!options.shrink || !failure.shrunk) return findings;
 
@@ -229,6 +234,14 @@ RunFindings findings_of(const RunOptions& options, const RunInput& input, const 
     findings.shrunk = *shrunk;
   }
   return findings;
+}
+
+void report_further_seed(const RunOptions& options, const RunInput& input, const RunTotals& totals,
+                         const harness::SeedReport& report, const std::string& rule,
+                         RunFindings& findings, reports::Conclusion& conclusion) {
+  const harness::Failure failure =
+      failure_to_show(options, input, report, totals, conclusion, rule);
+  if (!failure.written_to.empty()) findings.folders[report.seed] = failure.written_to;
 }
 
 void add_findings(const RunFindings& findings, nlohmann::ordered_json& json) {

@@ -6,17 +6,39 @@
 #include <cstdio>
 #include <filesystem>
 #include <optional>
+#include <set>
 
 #include "base/shell_quote.h"
 #include "cli/testing/consent.h"
 #include "cli/testing/real_runs.h"
 #include "cli/testing/scenario_input.h"
 #include "cli/testing/shrink.h"
+#include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
 #include "harness/report/artifact.h"
 #include "harness/report/real_run.h"
+#include "harness/report/replay.h"
 
 namespace faultline::cli {
+namespace {
+
+// Files in different folders may have the same name, and would overwrite each other's reports.
+void name_outputs(std::vector<RunInput>& inputs) {
+  std::set<std::string> taken;
+  std::vector<RunInput*> namesakes;
+  for (RunInput& input : inputs) {
+    const harness::Scenario& scenario = input.failure.scenario;
+    input.name = harness::file_name_from(scenario.name) + (scenario.real ? "-real" : "");
+    if (!taken.insert(input.name).second) namesakes.push_back(&input);
+  }
+  for (RunInput* input : namesakes) {
+    const std::string shared = input->name;
+    for (int number = 2; !taken.insert(input->name).second; ++number)
+      input->name = fmt::format("{}-{}", shared, number);
+  }
+}
+
+}  // namespace
 
 std::vector<FailureArgument> files_to_run(const RunOptions& options) {
   FailureArgument common{.program = options.program,
@@ -81,16 +103,17 @@ Result<std::vector<RunInput>> load_inputs(const RunOptions& options,
 
   if (!problems.empty())
     return Error(Errc::invalid_argument, fmt::format("{}", fmt::join(problems, "\n")));
+  name_outputs(inputs);
   return inputs;
 }
 
-bool can_write_artifacts(const RunOptions& options, const RunInput& first) {
+bool can_write_artifacts(const RunOptions& options, const RunInput& first, bool has_index) {
   if (options.out.empty()) return true;
   std::vector<std::string> names;
-  if (options.seeds && options.seeds->size() > 1) names.emplace_back("index.html");
+  if (has_index) names.emplace_back("index.html");
   Result<> ready = harness::prepare_folder(options.out, names);
 
-  const std::string of_run = artifact_folder(options, first.failure.scenario, first.seeds.first);
+  const std::string of_run = artifact_folder(options, first, first.seeds.first);
   if (ready && std::filesystem::exists(of_run)) ready = harness::prepare_artifact_folder(of_run);
   if (!ready) fmt::print(stderr, "--out {}\n", ready.error().detail);
   return ready.has_value();
@@ -99,7 +122,7 @@ bool can_write_artifacts(const RunOptions& options, const RunInput& first) {
 std::string command_for(const RunOptions& options, const std::string& file,
                         const std::string& seed) {
   std::string command =
-      shell_quote(options.program.name) + " run " + shell_quote(file) + " --seed " + seed;
+      shell_quote(options.program.name) + " run " + harness::path_word(file) + " --seed " + seed;
   if (options.twice) command += " --twice";
   if (!options.cluster.empty()) command += " --cluster " + shell_quote(options.cluster);
   if (options.real) command += " --real";
@@ -119,13 +142,12 @@ std::string command_for_terminal(const RunOptions& options, const RunInput& inpu
          consent_suffix(input.file, input.failure.scenario);
 }
 
-std::string artifact_name(const harness::Scenario& scenario, std::uint64_t seed) {
-  return scenario.name + (scenario.real ? "-real" : "") + "-seed-" + std::to_string(seed);
+std::string artifact_name(const RunInput& input, std::uint64_t seed) {
+  return input.name + "-seed-" + std::to_string(seed);
 }
 
-std::string artifact_folder(const RunOptions& options, const harness::Scenario& scenario,
-                            std::uint64_t seed) {
-  return options.out + "/" + artifact_name(scenario, seed);
+std::string artifact_folder(const RunOptions& options, const RunInput& input, std::uint64_t seed) {
+  return options.out + "/" + artifact_name(input, seed);
 }
 
 }  // namespace faultline::cli

@@ -20,6 +20,8 @@ struct RunInput {
   std::string file;          // The file name as the user gave it.
   harness::Failure failure;  // The scenario, plus the recorded run if the file is a report.
   harness::SeedRange seeds;
+  /// The names of its files in --out begin with this. No other input of the command has the same.
+  std::string name{};
 };
 
 /// Expands each folder argument into the scenarios below it. A report's folder is not expanded.
@@ -30,7 +32,7 @@ Result<std::vector<RunInput>> load_inputs(const RunOptions& options,
                                           const std::vector<FailureArgument>& files,
                                           const harness::RealSite& site);
 /// Checks the folder of --out before the first run. Prints a message if it returns false.
-bool can_write_artifacts(const RunOptions& options, const RunInput& first);
+bool can_write_artifacts(const RunOptions& options, const RunInput& first, bool has_index);
 
 /// Returns the command that repeats a seed of `file`.
 std::string command_for(const RunOptions& options, const std::string& file,
@@ -40,8 +42,7 @@ std::string command_for(const RunOptions& options, const std::string& file, std:
 std::string command_for_terminal(const RunOptions& options, const RunInput& input,
                                  std::uint64_t seed);
 
-std::string artifact_name(const harness::Scenario& scenario, std::uint64_t seed);
-std::string artifact_folder(const RunOptions& options, const harness::Scenario& scenario,
-                            std::uint64_t seed);
+std::string artifact_name(const RunInput& input, std::uint64_t seed);
+std::string artifact_folder(const RunOptions& options, const RunInput& input, std::uint64_t seed);
 
 }  // namespace faultline::cli

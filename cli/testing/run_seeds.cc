@@ -60,9 +60,8 @@ harness::SeedAnswer run_seed(const RunOptions& options, const RunInput& input, s
   if (!can_replay(scenario)) {
     harness::Failure failure = input.failure;
     failure.seed = seed;
-    failure.command = command_for(options, input.file, seed);
     answer =
-        run_real_seed(failure, watching(options), options.out, artifact_name(scenario, seed), save);
+        run_real_seed(failure, watching(options), options.out, artifact_name(input, seed), save);
   } else if (is_recorded_at_once(options, input)) {
     harness::RecordedRun run = harness::record_in_this_process(scenario, seed, watching(options),
                                                                [](Time) { return false; });

@@ -13,6 +13,8 @@
 #include "cli/testing/consent.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/inherited_variables.h"
+#include "harness/campaign/output_files.h"
+#include "harness/report/replay.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/scenario/toml_parser.h"
 
@@ -64,10 +66,26 @@ std::string hint_for_missing(const TestProgram& program, const std::string& name
   return "; did you mean the built-in scenario " + names + "?";
 }
 
+// On another machine, the command of a report's property runs beside the report.
+void forget_missing_directories(harness::Scenario& scenario,
+                                std::span<const std::string> settings) {
+  const auto sets_property = [](const std::string& one) { return one.starts_with("property"); };
+  if (std::ranges::any_of(settings, sets_property)) return;
+  for (harness::Property& property : scenario.properties) {
+    std::error_code ignored;
+    if (property.directory.starts_with('/') &&
+        !std::filesystem::is_directory(property.directory, ignored))
+      property.directory.clear();
+  }
+}
+
 }  // namespace
 
 Result<InputFile> read_input(const TestProgram& program, const std::string& name) {
-  Result<std::string> text = harness::read_whole_input(name);
+  const bool is_stored =
+      !harness::is_stream(name) && (is_part_of_report(name) || harness::is_own_output(name));
+  Result<std::string> text =
+      is_stored ? harness::read_stored_file(name) : harness::read_whole_input(name);
   if (text) return InputFile{name, *std::move(text)};
   if (text.error() != Errc::not_found) return text.error();
   if (const std::optional<InputFile> file = built_in_named(program, name))
@@ -94,7 +112,11 @@ std::vector<std::string> scenarios_in(const TestProgram& program, const std::str
   using Walk = std::filesystem::recursive_directory_iterator;
   for (Walk entry(name, std::filesystem::directory_options::skip_permission_denied, failure);
        entry != Walk(); entry.increment(failure)) {
-    if (entry->path().extension() == ".toml") files.push_back(entry->path().string());
+    const std::string path = entry->path().string();
+    // The copy that a campaign keeps would run its scenario a second time.
+    const bool is_copy =
+        path.ends_with(harness::campaign_scenario_suffix) && is_part_of_report(path);
+    if (entry->path().extension() == ".toml" && !is_copy) files.push_back(path);
   }
   std::ranges::sort(files);
   return files;
@@ -143,6 +165,7 @@ Result<harness::Scenario> parse_scenario(const TestProgram& program, const std::
     const std::filesystem::path folder =
         is_file ? std::filesystem::absolute(file, ignored).parent_path()
                 : std::filesystem::current_path(ignored);
+    if (is_part_of_report(file)) forget_missing_directories(read.scenario, settings);
     harness::resolve_paths(read.scenario, folder.lexically_normal().string());
     read.scenario.system->hosting().record_environment(read.scenario, is_part_of_report(file));
     harness::mask_inherited_values(read.scenario, file);

@@ -19,6 +19,8 @@
 #include "cli/testing/why.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
+#include "harness/report/replay.h"
+#include "harness/scenario/document.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/shrink/real_failure.h"
 #include "reports/explanation_text.h"
@@ -44,13 +46,12 @@ std::string failure_text(const harness::Shrunk& shrunk) {
 }
 
 Result<> write_shrunk(const std::string& file, const harness::Shrunk& shrunk) {
-  std::string text = fmt::format("'{}', shrunk: {}\nseed {}\n{}", shrunk.scenario.name,
-                                 failure_text(shrunk), shrunk.seed, needs_text(shrunk));
-  text.pop_back();
-  std::string comment = "# ";
-  for (const char c : text) comment += c == '\n' ? std::string("\n# ") : std::string(1, c);
-  return harness::save_named_output(file,
-                                    comment + "\n\n" + harness::write_scenario(shrunk.scenario));
+  // A line break in the title could begin the line that states the seed.
+  std::string title = fmt::format("'{}', shrunk: {}", shrunk.scenario.name, failure_text(shrunk));
+  std::ranges::replace(title, '\n', ' ');
+  const std::string head = fmt::format("{}\nseed {}\n{}\n", title, shrunk.seed, needs_text(shrunk));
+  return harness::save_named_output(
+      file, harness::toml_comment(head) + harness::write_scenario(shrunk.scenario));
 }
 
 // Checks the output path before the search, so that the search is not wasted. Errors:
@@ -107,7 +108,7 @@ Result<> check_named_output(const std::string& option, const std::string& out) {
 }
 
 std::string shrunk_file_name(const harness::Scenario& scenario, std::uint64_t seed) {
-  return fmt::format("{}-seed-{}.toml", scenario.name, seed);
+  return fmt::format("{}-seed-{}.toml", harness::file_name_from(scenario.name), seed);
 }
 
 Result<ShrunkFile> save_shrunk(const harness::Failure& failure, const std::string& file,
@@ -116,7 +117,7 @@ Result<ShrunkFile> save_shrunk(const harness::Failure& failure, const std::strin
       .shrunk = failure.shrunk.value(), .file = file, .command = {}, .seconds = seconds};
   TRY(write_shrunk(file, result.shrunk));
   result.command = fmt::format("{} run {} --seed {}", shell_quote(failure.program),
-                               shell_quote(file), failure.seed);
+                               harness::path_word(file), failure.seed);
   if (result.shrunk.rule == harness::failure::not_deterministic) result.command += " --twice";
   result.command += consent_suffix(file, result.shrunk.scenario);
   return result;

@@ -324,8 +324,9 @@ nlohmann::ordered_json Campaign::json(const reports::Conclusion& concluded,
   return json;
 }
 
-reports::Overview Campaign::overview(const reports::Conclusion& concluded, double wall_seconds,
-                                     std::string command) const {
+reports::Overview Campaign::overview(
+    const reports::Conclusion& concluded, double wall_seconds,
+    const std::function<std::string(const std::string&)>& command) const {
   const reports::Outcome outcome = concluded.verdict();
   const auto [word, metrics] = verdict(outcome);
   std::vector<reports::Row> facts = tested_rows(reports_);
@@ -340,9 +341,26 @@ reports::Overview Campaign::overview(const reports::Conclusion& concluded, doubl
       .warns = outcome == reports::Outcome::interrupted || seed_to_show() != nullptr,
       .conditions = reports::facts_of(scenario_.system->reporting().conditions(scenario_)),
       .facts = reports::facts_of(facts),
-      .command = std::move(command),
+      .command = command("SEED"),
+      .causes = causes(command),
       .statistics = statistics_};
 
+  std::vector<std::string> rules;
+  std::size_t failed_seeds = 0;
+  for (const reports::FailureGroup& cause : overview.causes) {
+    if (cause.is_expected) continue;
+    rules.push_back(cause.rule);
+    failed_seeds += cause.runs.size();
+  }
+  // The terminal's first line is about the worst rule, and begins with any loss. Here all causes
+  // count, and a loss that the scenario tolerates does not stand for the failure.
+  const bool is_loss_forbidden = reports::has_forbidden_loss(statistics_);
+  if (violations_ > 0 && (rules.size() > 1 || (impact().any() && !is_loss_forbidden))) {
+    overview.headline =
+        fmt::format("{} in {} of {}", reports::rules_text(rules), failed_seeds, seeds_text(size()));
+    if (impact().any() && is_loss_forbidden) overview.headline += "; " + impact_text(impact());
+    if (impact().any()) overview.facts.emplace_back("lost", headline());
+  }
   for (const std::string& bug : scenario_.bugs)
     overview.conditions.emplace_back("planted bug", bug);
   for (const checkers::Rule& rule : scenario_.system->catalog().rules)

@@ -55,9 +55,10 @@ class Campaign {
   std::vector<reports::Row> rows(double wall_seconds) const;
   /// Here and in overview(), `concluded` is conclusion() with all that the caller has added.
   nlohmann::ordered_json json(const reports::Conclusion& concluded, double wall_seconds) const;
-  /// Returns the content of the campaign's page. For `command`, see Overview::command.
+  /// Returns the content of the campaign's page, without the folders of its reports. `command`
+  /// returns the command that repeats a seed, which may be the placeholder SEED.
   reports::Overview overview(const reports::Conclusion& concluded, double wall_seconds,
-                             std::string command) const;
+                             const std::function<std::string(const std::string&)>& command) const;
   /// Requires: a report for `seed` was added.
   const SeedReport& report(std::uint64_t seed) const { return reports_.at(seed); }
 
@@ -83,6 +84,10 @@ class Campaign {
   std::string expectation_text(reports::Outcome outcome) const;
   std::vector<reports::Row> service_rows() const;
   std::string time_text(double wall_seconds) const;
+  // campaign_causes.cc
+  std::optional<SeedReport::Example> cause_of(const SeedReport& report) const;
+  std::vector<reports::FailureGroup> causes(
+      const std::function<std::string(const std::string&)>& command) const;
   // campaign_conclusion.cc
   reports::Part part_of(const SeedReport& report,
                         const std::function<std::string(std::uint64_t)>& command) const;

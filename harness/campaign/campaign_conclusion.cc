@@ -76,7 +76,7 @@ std::uint64_t seeds_exempt_by(const std::map<std::uint64_t, SeedReport>& reports
 // Returns the rule and the description of a seed's unexpected failure.
 std::pair<std::string, std::string> Campaign::complaint_about(const SeedReport& report) const {
   if (!report.crash.empty()) return {"crash", "its process was " + report.crash};
-  for (const auto& [rule, text] : report.examples) {
+  for (const auto& [rule, text, symptom] : report.examples) {
     if (report.divergence.empty() && !scenario_.expect.names(rule))
       return {rule, rule + ": " + text};
   }

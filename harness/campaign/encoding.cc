@@ -87,7 +87,7 @@ static void list_fields(const JsonFields& field, Omission& it) {
   field("what", it.what)("why", it.why)("random", it.is_random)("off", it.was_off);
 }
 static void list_fields(const JsonFields& field, SeedReport::Example& it) {
-  field("rule", it.rule)("text", it.text);
+  field("rule", it.rule)("text", it.text)("symptom", it.symptom);
 }
 
 // The parent makes the report of a crash, so its fields are never sent.

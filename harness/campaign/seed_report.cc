@@ -51,8 +51,9 @@ void add_examples(const harness::RunResult& result, SeedReport& report) {
   ordered_json json = ordered_json::array();
   for (const checkers::Finding& finding : result.findings) {
     if (!report.examples.empty() && report.examples.back().rule == finding.anomaly) continue;
-    report.examples.push_back(
-        {finding.anomaly, reports::finding_text(finding, result.log_history())});
+    report.examples.push_back({finding.anomaly,
+                               reports::finding_text(finding, result.log_history()),
+                               symptom_of(finding, result.sampled)});
     json.push_back(reports::finding_json(finding, result.log_history()));
   }
   report.findings = reports::json_text(json);
@@ -64,6 +65,22 @@ bool SeedReport::failed(std::string_view anomaly) const {
   return std::any_of(counts.begin(), counts.end(), [&](const checkers::AnomalyCount& count) {
     return count.failure && count.anomaly == anomaly;
   });
+}
+
+// Somebody else's server may have several bugs at once, and we cannot fix one to see the next. So
+// its crashes are told apart by their exceptions.
+std::string symptom_of(const checkers::Finding& finding, const Scenario& scenario) {
+  const bool is_crash = finding.anomaly == checkers::anomaly::server_exited ||
+                        finding.anomaly == checkers::anomaly::no_progress;
+  const bool is_general =
+      (is_crash && !finding.variant.empty() && topology_of(scenario).has_server_programs) ||
+      finding.anomaly == checkers::anomaly::unexpected_error ||
+      finding.anomaly == checkers::anomaly::server_error ||
+      finding.anomaly == checkers::anomaly::server_exception ||
+      finding.anomaly == checkers::anomaly::bound_exceeded ||
+      finding.anomaly == checkers::anomaly::wrong_response ||
+      finding.anomaly == checkers::anomaly::never_happened;
+  return is_general ? finding.anomaly + ": " + finding.variant : finding.anomaly;
 }
 
 std::string bug_text(const System& system, std::string_view name) {

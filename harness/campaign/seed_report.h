@@ -20,6 +20,7 @@ struct SeedReport {
   struct Example {
     std::string rule;
     std::string text;
+    std::string symptom{};  // See symptom_of().
   };
 
   std::uint64_t seed = 0;
@@ -65,6 +66,10 @@ struct SeedReport {
 SeedReport report_of(const harness::RunResult& result);
 /// Returns the report for a seed whose worker has died.
 SeedReport report_of_crash(std::uint64_t seed, std::string how);
+
+/// Returns what tells the finding's cause from others: its rule, and for a general rule its
+/// variant.
+std::string symptom_of(const checkers::Finding& finding, const Scenario& scenario);
 
 /// Returns a text such as "valid, with loss" or "crashed".
 std::string verdict_word(const SeedReport& report);

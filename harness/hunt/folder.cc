@@ -9,7 +9,6 @@
 #include "base/check.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
-#include "harness/faults/words.h"
 #include "harness/report/index.h"
 #include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
@@ -23,16 +22,16 @@ namespace {
 namespace fs = std::filesystem;
 
 // Symbolic links are not followed, because a shard may come from another machine.
-Result<> copy_folder(const fs::path& from, const fs::path& to, bool is_corpus) {
+Result<> copy_folder(const fs::path& from, const fs::path& to, bool is_by_content) {
   std::error_code failure;
   for (fs::recursive_directory_iterator at(from, failure), end; !failure && at != end;
        at.increment(failure)) {
     if (!is_regular_file(at->symlink_status(failure)) || is_list_of_outputs(at->path())) continue;
     const fs::path copy = to / at->path().lexically_relative(from);
     const std::string content = TRY(load_text(at->path(), SIZE_MAX));
-    // A corpus entry is named after its contents, so an existing file with the same name is
-    // identical.
-    if (!is_corpus) {
+    // A corpus entry and a failed run are named after their contents, so an existing file with the
+    // same name is identical.
+    if (!is_by_content) {
       TRY(save_output(copy, content));
     } else if (!fs::exists(copy, failure)) {
       TRY(replace_file(copy, content));
@@ -49,7 +48,7 @@ Result<> copy_folder(const fs::path& from, const fs::path& to, bool is_corpus) {
 /// rule.
 Result<bool> fails_again(std::span<const Scenario> profiles, const fs::path& folder,
                          const Cause& cause) {
-  const std::string page = TRY(harness::load_text(folder / cause.folder / "report.html"));
+  const std::string page = TRY(load_text(folder / cause.folder / "report.html", SIZE_MAX));
   const reports::Summary summary = TRY(reports::summary_in(page));
   const harness::ReadScenario read =
       harness::read_scenario(*profiles.front().system, summary.scenario, summary.name, {}, nullptr,
@@ -65,7 +64,7 @@ Result<bool> fails_again(std::span<const Scenario> profiles, const fs::path& fol
 }
 
 Result<Tally> load_tally(const fs::path& folder) {
-  const std::string text = TRY(harness::load_text(folder / "hunt.json"));
+  const std::string text = TRY(load_text(folder / "hunt.json", SIZE_MAX));
   Result<Tally> tally = tally_from_json(text);
   if (tally) return tally;
   return Error(Errc::malformed, fmt::format("{}/hunt.json was not written by a hunt: {}",
@@ -89,13 +88,11 @@ bool is_tested_by_sibling(const Tally& shard, const std::string& what, std::span
 }
 
 reports::Overview overview_of(const Tally& tally, reports::Outcome outcome) {
-  const std::size_t found = tally.causes.size();
   reports::Overview overview{
       .name = "hunt",
       .verdict = outcome == reports::Outcome::passed ? verdict_text("valid", tally.impact)
                                                      : std::string(words_of(outcome)),
-      .headline = counted(static_cast<std::int64_t>(found), "finding") + " in " +
-                  counted(static_cast<std::int64_t>(tally.runs), "run"),
+      .headline = tally.findings_text(),
       .failed = is_failure(outcome),
       .warns = tally.impact.any() || outcome == reports::Outcome::interrupted,
       .conditions = {tally.conditions.begin(), tally.conditions.end()},
@@ -109,8 +106,16 @@ reports::Overview overview_of(const Tally& tally, reports::Outcome outcome) {
   overview.facts.emplace_back("code never reached",
                               reports::list_row("", tally.never_reached()).text);
   for (const Cause& cause : tally.causes)
-    overview.causes.push_back({cause.folder, cause.all_symptoms, cause.failures});
+    overview.causes.push_back({.folder = cause.folder,
+                               .symptoms = cause.all_symptoms,
+                               .failures = cause.failures,
+                               .rule = cause.rule,
+                               .runs = cause.failed_runs});
   return overview;
+}
+
+std::string text_of_attempt(const Attempt& attempt) {
+  return fmt::format("# seed {}\n{}", attempt.seed, write_scenario(attempt.scenario));
 }
 
 }  // namespace
@@ -133,14 +138,25 @@ Tally inherited_tally(const fs::path& folder, std::span<const harness::Scenario>
 }
 
 Result<> save_attempt(const fs::path& file, const Attempt& attempt) {
-  return save_output(file,
-                     fmt::format("# seed {}\n{}", attempt.seed, write_scenario(attempt.scenario)));
+  return save_output(file, text_of_attempt(attempt));
+}
+
+// Mutations keep their seed, so the name also has a hash of the content. Such a file is never
+// replaced, and needs no entry in the folder's list, which would be rewritten for each of
+// thousands.
+Result<std::string> save_failed_run(const fs::path& folder, const Attempt& attempt) {
+  const std::string text = text_of_attempt(attempt);
+  std::string file = fmt::format("failed/{}-{:08x}.toml", attempt.seed, hash_text(text) >> 32);
+  std::error_code ignored;
+  if (!exists(fs::symlink_status(folder / file, ignored))) TRY(save_text(folder / file, text));
+  return file;
 }
 
 Result<> report_cause(const fs::path& folder, const std::string& program, Cause& cause,
                       const Attempt& failure, harness::InvestigateOptions why) {
-  cause.folder =
-      fmt::format("{}-{:08x}", cause.rule, hash_text(cause.symptoms.front(), failure.seed) >> 32);
+  cause.folder = fmt::format("{}-{:08x}", file_name_from(cause.rule),
+                             hash_text(cause.symptoms.front(), failure.seed) >> 32);
+  std::ranges::replace(cause.folder, '.', '-');  // See tally_from_json().
   const std::string artifact = (folder / cause.folder).string();
   if (cause.rule == endless_run) return save_attempt(artifact + "/scenario.toml", failure);
 
@@ -165,11 +181,21 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
   return is_unwritten ? Result<>(known.error()) : Result<>();
 }
 
+Result<> mark_earlier_causes(const fs::path& folder, const Tally& next) {
+  const Result<Tally> last = load_tally(folder);
+  if (!last) return {};
+  for (const Cause& cause : last->causes) {
+    if (!cause.folder.empty() && !std::ranges::contains(next.causes, cause.folder, &Cause::folder))
+      TRY(mark_report_as_old(folder / cause.folder));
+  }
+  return {};
+}
+
 Result<> save_tally(const fs::path& folder, const Tally& tally) {
   TRY(check_output(folder / "index.html"));
   const reports::Conclusion concluded = conclusion_of(tally, folder.string());
   TRY(harness::save_output(folder / "hunt.json", tally_json(tally, concluded)));
-  TRY(save_overview(folder.string(), overview_of(tally, concluded.verdict())));
+  TRY(save_overview(folder.string(), "hunt", overview_of(tally, concluded.verdict())));
   return write_index(folder.string());
 }
 
@@ -211,12 +237,14 @@ MergedHunts merge(std::span<const std::string> shards, std::span<const Tally> ta
         note(copy_folder(shard / cause.folder, folder / cause.folder, false));
     }
     std::error_code absent;
-    if (fs::exists(shard / "corpus", absent))
-      note(copy_folder(shard / "corpus", folder / "corpus", true));
+    for (const char* const part : {"corpus", "failed"}) {
+      if (fs::exists(shard / part, absent)) note(copy_folder(shard / part, folder / part, true));
+    }
   }
 
   sum.is_finished = std::ranges::all_of(tallies, &Tally::is_finished);
   sum.missing_shards = shards_missing_from(sum.shards);
+  note(mark_earlier_causes(folder, sum));
   note(save_tally(folder, sum));
   return merged;
 }

@@ -1,4 +1,4 @@
-// The folder of a hunt: hunt.json, index.html, corpus/, and the artifact of each cause.
+// The folder of a hunt: hunt.json, index.html, corpus/, failed/, and the artifact of each cause.
 #pragma once
 
 #include <filesystem>
@@ -16,6 +16,9 @@ namespace faultline::harness {
 /// Writes the scenario, with the seed in a comment. Errors: as save_output().
 Result<> save_attempt(const std::filesystem::path& file, const Attempt& attempt);
 
+/// Like save_attempt(), into failed/. Returns: the file, relative to `folder`. Errors: io_error.
+Result<std::string> save_failed_run(const std::filesystem::path& folder, const Attempt& attempt);
+
 /// Shrinks and explains `failure` within the limits of the options in `why`. Writes the artifact
 /// and records its location in `cause`. `program` appears in the command that reproduces the
 /// failure.
@@ -28,6 +31,10 @@ Result<> report_cause(const std::filesystem::path& folder, const std::string& pr
 /// restarted hunt could pass just by missing a rare failure.
 Tally inherited_tally(const std::filesystem::path& folder,
                       std::span<const harness::Scenario> profiles);
+
+/// Marks the reports of the folder's last hunt as old, except for the causes that `next` has kept.
+/// Call it before `next` is saved. Errors: io_error.
+Result<> mark_earlier_causes(const std::filesystem::path& folder, const Tally& next);
 
 /// Writes hunt.json and index.html. Errors: io_error.
 Result<> save_tally(const std::filesystem::path& folder, const Tally& tally);
@@ -43,7 +50,7 @@ struct MergedHunts {
 };
 
 /// Adds up the `tallies` of `shards`, and writes the result into `folder`. It keeps one artifact
-/// for each cause, and all corpora.
+/// for each cause, all failed runs and all corpora.
 MergedHunts merge(std::span<const std::string> shards, std::span<const Tally> tallies,
                   const std::filesystem::path& folder);
 

@@ -320,18 +320,27 @@ class Hunt {
   }
 
   Result<> take_failure(Strategy strategy, const Attempt& attempt, const HuntOutcome& run) {
-    const bool is_new =
-        tally_.add({.symptoms = run.symptoms,
-                    .rule = run.rule,
-                    .sentence = run.sentence,
-                    .profile = attempt.scenario.name,
-                    .strategy = std::string(strategy_names[static_cast<std::size_t>(strategy)]),
-                    .first_run = tally_.runs,
-                    .first_seconds = seconds(),
-                    .failures = {{run.symptoms.front(), 1}},
-                    .folder = {},
-                    .impact = run.impact});
-    return is_new ? options_.on_cause(tally_.causes.back(), attempt) : Result<>();
+    Cause cause{
+        .symptoms = run.symptoms,
+        .rule = run.rule,
+        .sentence = run.sentence,
+        .profile = attempt.scenario.name,
+        .strategy = std::string(strategy_names[static_cast<std::size_t>(strategy)]),
+        .first_run = tally_.runs,
+        .first_seconds = seconds(),
+        .failures = {{run.symptoms.front(), 1}},
+        .folder = {},
+        .impact = run.impact,
+        .is_loss_tolerated = run.impact.any() && !reports::has_forbidden_loss(run.statistics)};
+    // A failure is a finding even if its file cannot be written.
+    Result<std::string> command = std::string();
+    if (tally_.lists_more_of(cause)) {
+      command = options_.on_failure(attempt);
+      cause.failed_runs = {{attempt.seed, run.rule, command ? *command : ""}};
+    }
+    const bool is_new = tally_.add(cause);
+    if (is_new) TRY(options_.on_cause(tally_.causes.back(), attempt));
+    return command ? Result<>() : command.error();
   }
 
   // These members never change.

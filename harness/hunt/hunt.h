@@ -49,6 +49,11 @@ struct Options {
   HuntShard shard{};  // Hunts with different shard indexes make different runs.
   unsigned jobs = 1;
   std::string corpus;  // The corpus folder. If this is empty, the corpus is kept only in memory.
+  /// Called for each failure that gets a row. Returns the command that replays it, if there is one.
+  /// An error ends the hunt.
+  std::function<Result<std::string>(const Attempt& failure)> on_failure = [](const Attempt&) {
+    return Result<std::string>(std::string());
+  };
   /// Called when a failure has a new cause. Changes to `cause` are kept in the tally. An error ends
   /// the hunt.
   std::function<Result<>(Cause& cause, const Attempt& failure)> on_cause =

@@ -86,22 +86,9 @@ harness::RunOptions watched(Coverage& coverage) {
   return options;
 }
 
-// Somebody else's server may have several bugs at once, and we cannot fix one to see the next. So
-// its crashes are told apart by their exceptions. Runs of episodes are few, so each profile also
-// gets reports of its own.
-std::string symptom_of(const checkers::Finding& finding, const Scenario& scenario) {
-  const bool is_crash = finding.anomaly == checkers::anomaly::server_exited ||
-                        finding.anomaly == checkers::anomaly::no_progress;
-  const bool is_general =
-      (is_crash && !finding.variant.empty() && topology_of(scenario).has_server_programs) ||
-      finding.anomaly == checkers::anomaly::unexpected_error ||
-      finding.anomaly == checkers::anomaly::server_error ||
-      finding.anomaly == checkers::anomaly::server_exception ||
-      finding.anomaly == checkers::anomaly::bound_exceeded ||
-      finding.anomaly == checkers::anomaly::wrong_response ||
-      finding.anomaly == checkers::anomaly::never_happened;
-  const std::string symptom =
-      is_general ? finding.anomaly + ": " + finding.variant : finding.anomaly;
+// Runs of episodes are few, so each profile gets reports of its own.
+std::string hunted_symptom(const checkers::Finding& finding, const Scenario& scenario) {
+  const std::string symptom = symptom_of(finding, scenario);
   return has_episodes(scenario) ? symptom + " in " + scenario.name : symptom;
 }
 
@@ -141,7 +128,7 @@ std::string result_of(const harness::RunResult& result, const Coverage& coverage
       outcome.rule = finding.anomaly;
       outcome.sentence = to_text(finding.sentence, result.history.names);
     }
-    std::string symptom = symptom_of(finding, result.sampled);
+    std::string symptom = hunted_symptom(finding, result.sampled);
     if (std::ranges::count(outcome.symptoms, symptom) == 0)
       outcome.symptoms.push_back(std::move(symptom));
   }

@@ -18,6 +18,7 @@ static void list_fields(const JsonFields& field, Cause& it) {
   field.required()("profile", it.profile)("strategy", it.strategy)("first_run", it.first_run);
   field.required()("first_seconds", it.first_seconds)("failures", it.failures)("folder", it.folder);
   field.required()("impact", it.impact)("all_symptoms", it.all_symptoms);
+  field("loss_tolerated", it.is_loss_tolerated)("failed_runs", it.failed_runs);
 }
 
 static void list_fields(const JsonFields& field, HuntShard& it) {
@@ -48,6 +49,7 @@ void absorb(Cause& known, const Cause& other) {
   for (const auto& [symptom, count] : other.failures) known.failures[symptom] += count;
   known.all_symptoms.insert(other.symptoms.begin(), other.symptoms.end());
   known.all_symptoms.insert(other.all_symptoms.begin(), other.all_symptoms.end());
+  known.failed_runs.append_range(other.failed_runs);
 }
 
 std::string count_of(std::uint64_t count, std::string_view noun) {
@@ -85,7 +87,7 @@ reports::Part part_without_findings(const Tally& tally) {
 }  // namespace
 
 std::string Cause::with_impact(const std::string& text) const {
-  return impact.any() ? impact_text(impact) + "; " + text : text;
+  return impact.any() && !is_loss_tolerated ? impact_text(impact) + "; " + text : text;
 }
 
 bool Cause::explains(const Cause& other) const {
@@ -114,6 +116,13 @@ bool Tally::add(const Cause& cause) {
     }
   }
   return false;
+}
+
+bool Tally::lists_more_of(const Cause& cause) const {
+  constexpr std::size_t listed_runs_max = 10'000;
+  return std::ranges::none_of(causes, [&](const Cause& known) {
+    return known.explains(cause) && known.failed_runs.size() >= listed_runs_max;
+  });
 }
 
 void Tally::add_condition(const std::string& label, const std::string& text) {
@@ -163,6 +172,17 @@ std::string Tally::headline() const {
                       : "";
 }
 
+std::string Tally::findings_text() const {
+  std::vector<std::string> rules;
+  for (const Cause& cause : causes) rules.push_back(cause.rule);
+  return fmt::format("{} in {}{}", count_of(causes.size(), "finding"), count_of(runs, "run"),
+                     rules.empty() ? "" : ": " + reports::rules_text(rules));
+}
+
+bool Tally::has_finding_beside_loss() const {
+  return !causes.empty() && impact.any() && !reports::has_forbidden_loss(statistics);
+}
+
 reports::Conclusion conclusion_of(const Tally& tally, const std::string& folder) {
   reports::Conclusion concluded(std::max<std::size_t>(tally.causes.size(), 1), "hunts");
   for (const Cause& cause : tally.causes) concluded.add(part_of_cause(cause, folder));
@@ -170,13 +190,13 @@ reports::Conclusion conclusion_of(const Tally& tally, const std::string& folder)
 
   const reports::Outcome outcome = concluded.verdict();
   std::string text =
-      fmt::format("{}: {} in {}",
+      fmt::format("{}: {}",
                   outcome == reports::Outcome::passed ? verdict_text("valid", tally.impact)
                                                       : std::string(words_of(outcome)),
-                  count_of(tally.causes.size(), "finding"), count_of(tally.runs, "run"));
+                  tally.findings_text());
   if (tally.causes.empty() && outcome != reports::Outcome::passed)
     text += "; " + printable(concluded.reason());
-  if (tally.impact.any()) text += "; " + tally.headline();
+  if (tally.impact.any() && !tally.has_finding_beside_loss()) text += "; " + tally.headline();
   concluded.set_headline(std::move(text));
   return concluded;
 }
@@ -193,7 +213,7 @@ Result<Tally> tally_from_json(std::string_view text) {
     auto tally = from_json_line<Tally>(text);
     for (const Cause& cause : tally.causes) {
       if (cause.symptoms.empty()) return Error(Errc::malformed, "a cause has no symptoms");
-      if ((cause.folder + cause.rule).find_first_of("/.") != std::string::npos)
+      if (cause.folder.find_first_of("/.") != std::string::npos)
         return Error(Errc::malformed, "a cause names a path");
     }
     return tally;

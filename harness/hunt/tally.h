@@ -12,6 +12,7 @@
 #include "base/result.h"
 #include "checkers/impact.h"
 #include "reports/conclusion.h"
+#include "reports/html/overview.h"
 #include "reports/statistics.h"
 
 namespace faultline::harness {
@@ -34,10 +35,12 @@ struct Cause {
   double first_seconds = 0;
   std::map<std::string, std::uint64_t> failures;  // The number of failures, by their first symptom.
   std::string folder;  // The report's folder inside the hunt's folder. Empty if there is no report.
-  checkers::Impact impact{};             // The impact of the first failure.
-  std::set<std::string> all_symptoms{};  // The symptoms of all failures with this cause.
+  checkers::Impact impact{};                      // The impact of the first failure.
+  std::set<std::string> all_symptoms{};           // The symptoms of all failures with this cause.
+  bool is_loss_tolerated = false;                 // Whether the profile allows `impact`.
+  std::vector<reports::FailedRun> failed_runs{};  // See Tally::lists_more_of().
 
-  /// Returns `text` after the impact, if there is one.
+  /// Returns `text` after the impact, if there is one that the profile does not allow.
   std::string with_impact(const std::string& text) const;
   /// Returns whether the two causes count as one. They do if the first symptom of either is among
   /// the symptoms of the other, because one bug may break a different rule first in each run.
@@ -90,12 +93,19 @@ struct Tally {
   /// Returns: whether the cause is new. A new cause is appended to `causes`. If `cause` links
   /// several known causes, they are merged.
   bool add(const Cause& cause);
+  /// Returns whether a further failure with this cause gets a row and a file. After 10,000 it is
+  /// only counted, because a long hunt of a broken build would otherwise fill the disk.
+  bool lists_more_of(const Cause& cause) const;
   void add_condition(const std::string& label, const std::string& text);
   /// Adds everything from `other` except the causes.
   void add_metrics(const Tally& other);
   std::vector<std::string> never_reached() const;
   /// Describes the impact in one line. The text is empty if there is no impact.
   std::string headline() const;
+  /// Returns a text such as "2 findings in 90 runs: lost-write, no-progress".
+  std::string findings_text() const;
+  /// Returns whether a finding would be mistaken for the impact, which the profiles allow.
+  bool has_finding_beside_loss() const;
   /// Describes `excused` in one line.
   std::string excused_text() const;
 };

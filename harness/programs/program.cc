@@ -184,7 +184,8 @@ void add_programs(Topology& topology, std::span<const Program> programs) {
 }
 
 ExternalProgram external_program(const Program& program) {
-  std::string text = external_program(static_cast<const ProgramSpec&>(program)).description;
+  ExternalProgram external = external_program(static_cast<const ProgramSpec&>(program));
+  std::string& text = external.description;
   if (!program.built_in.empty()) text += "the built-in server " + program.name;
   for (const auto& [variable, value] : program.exports)
     text += "\nwhich exports " + shell_quote(variable + "=" + value.text);
@@ -208,7 +209,9 @@ ExternalProgram external_program(const Program& program) {
   if (!program.input.empty())
     text += "\nwith the input in " + shell_quote(program.input) +
             ", which a command or a server in `reads` would execute";
-  return {text, !program.real_time, program.inherit_environment};
+  if (!program.input.empty()) external.needs.push_back("the file " + program.input);
+  external.is_isolated = !program.real_time;
+  return external;
 }
 
 void check_names(std::span<const Program> programs, Problems& problems) {

@@ -107,7 +107,9 @@ ExternalProgram external_program(const ProgramSpec& program) {
   if (!program.directory.empty()) text += "cd " + shell_quote(program.directory) + " &&";
   for (const auto& [variable, value] : program.environment)
     text += " " + shell_quote(variable) + "=" + shell_quote(value.text);
-  for (const std::string& word : program.command) text += " " + shell_quote(word);
+  std::string words;
+  for (const std::string& word : program.command) words += " " + shell_quote(word);
+  text += words;
   for (const auto& [name, content] : program.files)
     text += "\nwith the file " + shell_quote(name) + ":\n" + content.text;
   for (const auto& [name, real] : program.mounts)
@@ -121,8 +123,14 @@ ExternalProgram external_program(const ProgramSpec& program) {
     text += "\nwith {{" + name + "}} = " + shell_quote(value.text);
   for (const std::string& directory : program.package.directories)
     text += "\nwith programs from " + shell_quote(directory);
+
+  std::vector<std::string> needs;
+  if (!program.package.name.empty()) needs.push_back("the package " + program.package.name);
+  if (!words.empty()) needs.push_back("the program" + words);
+  for (const auto& [name, real] : program.mounts) needs.push_back("the directory " + real.text);
   return {.description = text.substr(text.starts_with(' ') ? 1 : 0),
-          .inherited_variables = program.inherit_environment};
+          .inherited_variables = program.inherit_environment,
+          .needs = needs};
 }
 
 void check_program(const ProgramSpec& program, bool is_server, const TemplateNames& names,

@@ -8,14 +8,15 @@
 #include <span>
 #include <vector>
 
-#include "base/shell_quote.h"
 #include "harness/campaign/masked_output.h"
 #include "harness/campaign/output_files.h"
 #include "harness/campaign/own_process.h"
 #include "harness/report/file_hashes.h"
 #include "harness/report/history_files.h"
+#include "harness/report/replay.h"
 #include "harness/report/run_diagram.h"
 #include "harness/report/run_summary.h"
+#include "harness/scenario/document.h"
 #include "reports/html/report.h"
 #include "reports/timeline.h"
 
@@ -52,13 +53,25 @@ void print_trace(std::ostream& file, const sim::RunLog& trace) {
   for (std::size_t i = 0; i < trace.records().size(); ++i) file << trace.format(i) << '\n';
 }
 
+std::string command_of_report(const Failure& failure) {
+  if (!failure.command.empty()) return failure.command;
+  return replay_command(failure.program, std::string(report_file_name)) +
+         (failure.rule == failure::not_deterministic ? " --twice" : "") +
+         (failure.scenario.real ? " --real" : "");
+}
+
+void add_replay(const Failure& failure, reports::Summary& summary) {
+  summary.command = command_of_report(failure);
+  summary.settings.append_range(needs_of_replay(failure.scenario));
+}
+
 // Writes the files that every artifact has.
 Result<> write_reports(const std::filesystem::path& folder, const reports::Summary& summary,
                        const reports::Diagram& diagram, std::span<const RunEvent> events,
                        const std::string& timeline) {
   keep_public(summary.scenario + summary.scenario_as_run);
   const std::string head = head_text(summary);
-  TRY(save_output(folder / "scenario.toml", head_text(summary, "# ") + summary.scenario));
+  TRY(save_output(folder / "scenario.toml", toml_comment(head) + summary.scenario));
   TRY(save_output(folder / "events.txt", head + events_text(events)));
   TRY(save_output(folder / "timeline.txt", head + timeline));
   TRY(save_output(folder / "report.txt", summary_text(summary)));
@@ -83,6 +96,7 @@ Result<> write_program_files(const std::filesystem::path& folder, const RunResul
 Result<> write_run(const std::filesystem::path& folder, const Failure& failure,
                    const RunRecord& record, const SampledRun& run) {
   reports::Summary summary = summary_of(failure, run.result);
+  add_replay(failure, summary);
   summary.read_files = hash_files(run.result.program.read_paths);
   const std::vector<RunEvent> events = readable_events(record);
   const HistoryFiles files = history_files(run.result, events);
@@ -109,6 +123,7 @@ Result<> write_crash(const std::filesystem::path& folder, const Failure& failure
   const reports::Diagram diagram = diagram_of_events(events);
 
   reports::Summary summary = summary_of_crash(failure, how, record.last_words);
+  add_replay(failure, summary);
   summary.details += "\nwhat happened before (all of it is in events.txt):\n" + timeline;
   std::vector<reports::Cause>& chain = summary.explanation.chain;
   if (chain.empty())
@@ -121,7 +136,7 @@ Result<> write_crash(const std::filesystem::path& folder, const Failure& failure
 
 Result<> make_room(const std::filesystem::path& folder, const Failure& failure) {
   TRY(prepare_artifact_folder(folder));
-  keep_public(std::filesystem::absolute(folder).string() + "\n" + failure.command);
+  keep_public(std::filesystem::absolute(folder).string() + "\n" + command_of_report(failure));
   // The files that each artifact has are replaced only when the new ones are ready.
   for (const std::filesystem::path& file : artifact_files(folder)) {
     if (std::ranges::count(std::span(artifact_names).first(names_of_each_artifact), file) == 0)
@@ -159,11 +174,9 @@ Result<> write_artifact_of(const std::string& folder, const Failure& failure,
   return write_run(folder, failure, record, run);
 }
 
-Result<> write_artifact(const std::string& folder, const Failure& asked, const RunRecord& record) {
+Result<> write_artifact(const std::string& folder, const Failure& failure,
+                        const RunRecord& record) {
   const std::filesystem::path path(folder);
-  Failure failure = asked;
-  if (failure.command.empty())
-    failure.command = shell_quote(failure.program) + " run " + shell_quote(path / "report.html");
   TRY(make_room(folder, failure));
 
   if (!record.outcome.crash.empty())

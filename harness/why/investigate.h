@@ -35,7 +35,7 @@ struct Failure {
   /// the expected rule.
   std::string rule{};
   std::string program = "faultline";  // The name by which the program was invoked.
-  /// A command that reproduces the failure. If it is empty, the report suggests `run report.html`.
+  /// What the report says in place of `run report.html`, if that cannot reproduce the failure.
   std::string command{};
   /// The command-line settings, which are already applied to `scenario`.
   std::vector<std::string> settings{};

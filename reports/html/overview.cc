@@ -4,17 +4,27 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <initializer_list>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <set>
 
+#include "checkers/impact.h"
 #include "checkers/rules.h"
 #include "reports/html/markup.h"
 #include "reports/json_fields.h"
+#include "reports/text.h"
 
 namespace faultline::reports {
 
+void list_fields(const JsonFields& field, FailedRun& it) {
+  field.required()("seed", it.seed)("rule", it.rule)("command", it.command);
+  if (field.reading || !it.folder.empty()) field("folder", it.folder);
+}
+
 static void list_fields(const JsonFields& field, FailureGroup& it) {
   field.required()("folder", it.folder)("symptoms", it.symptoms)("failures", it.failures);
+  field("rule", it.rule)("expected", it.is_expected)("runs", it.runs);
 }
 
 static void list_fields(const JsonFields& field, Overview& it) {
@@ -22,6 +32,7 @@ static void list_fields(const JsonFields& field, Overview& it) {
   field.required()("failed", it.failed)("warns", it.warns)("conditions", it.conditions);
   field.required()("facts", it.facts)("command", it.command)("own_rules", it.own_rules);
   field.required()("causes", it.causes)("statistics", it.statistics);
+  field("folders", it.folders);
 }
 
 namespace {
@@ -49,8 +60,13 @@ std::string bar_html(std::string_view label, std::uint64_t count, std::uint64_t 
       element("span", label), count, tone, percent_of(count, most));
 }
 
-std::string table_html(const std::string& rows) {
-  return rows.empty() ? "" : "<table class=\"rules\">\n" + rows + "</table>\n";
+std::string table_html(std::initializer_list<std::string_view> columns, const std::string& rows) {
+  if (rows.empty()) return {};
+  std::string head;
+  for (const std::string_view column : columns)
+    head += fmt::format(R"(<th scope="col">{}</th>)", column);
+  return fmt::format(
+      "<table class=\"rules\"><thead><tr>{}</tr></thead><tbody>\n{}</tbody></table>\n", head, rows);
 }
 
 std::string outcomes_html(const Overview& overview) {
@@ -132,9 +148,10 @@ std::string rules_html(const std::vector<std::string>& rules) {
   return html.empty() ? "" : R"(<ul class="settings">)" + html + "</ul>";
 }
 
-std::string counted_row(const std::string& count, std::string_view what, const std::string& rules) {
-  return fmt::format("<tr><td class=\"count\">{}</td>{}<td>{}</td></tr>\n", count,
-                     element("td", what), rules);
+std::string counted_row(const std::string& count, std::string_view what,
+                        const std::optional<std::string>& rules = std::nullopt) {
+  return fmt::format("<tr><td class=\"count\">{}</td>{}{}</tr>\n", count, element("td", what),
+                     rules ? "<td>" + *rules + "</td>" : "");
 }
 
 std::string anomalies_html(const std::map<std::string, std::uint64_t>& runs) {
@@ -143,7 +160,7 @@ std::string anomalies_html(const std::map<std::string, std::uint64_t>& runs) {
   std::string rows;
   for (const auto& [rule, count] : rules)
     rows += counted_row(runs_text(count), rule, markup(promise_of(rule)));
-  return table_html(rows);
+  return table_html({"in", "rule", "guarantee"}, rows);
 }
 
 // Each rule is in one of the cards: broken, tolerated, held, never exercised, or not counted.
@@ -160,7 +177,7 @@ std::string rule_cards(const Overview& overview) {
   std::string idle_rows;
   std::string skipped_rows;
   for (checkers::Examined& set : sets) {
-    if (set.rules.empty()) skipped_rows += counted_row(std::to_string(set.count), set.noun, "");
+    if (set.rules.empty()) skipped_rows += counted_row(std::to_string(set.count), set.noun);
     counted.insert(set.rules.begin(), set.rules.end());
     std::erase_if(set.rules, [&](const std::string& rule) {
       return statistics.broken.contains(rule) || statistics.tolerated.contains(rule) ||
@@ -181,10 +198,13 @@ std::string rule_cards(const Overview& overview) {
          card_html("Anomalies that the scenario tolerates", "",
                    anomalies_html(statistics.tolerated)) +
          card_html(fmt::format("Rules that held: {}", held.size()),
-                   "with what they were applied to, in all runs together", table_html(held_rows)) +
+                   "with what they were applied to, in all runs together",
+                   table_html({"count", "applied to", "rules"}, held_rows)) +
          card_html(fmt::format("Rules that were never exercised: {}", idle.size()),
-                   "these runs say nothing about them", table_html(idle_rows)) +
-         card_html("What the rules skipped", "in all runs together", table_html(skipped_rows)) +
+                   "these runs say nothing about them",
+                   table_html({"count", "applied to", "rules"}, idle_rows)) +
+         card_html("What the rules skipped", "in all runs together",
+                   table_html({"count", "skipped"}, skipped_rows)) +
          card_html("Rules without a count",
                    "no run broke them, and their checkers do not count what they examine",
                    rules_html(uncounted));
@@ -195,6 +215,19 @@ std::string facts_card(std::string_view title, const Facts& facts) {
 }
 
 }  // namespace
+
+bool has_forbidden_loss(const Statistics& statistics) {
+  return std::ranges::any_of(statistics.broken,
+                             [](const auto& rule) { return checkers::is_loss(rule.first); });
+}
+
+std::string rules_text(const std::vector<std::string>& rules) {
+  std::vector<std::string> different;
+  for (const std::string& rule : rules) {
+    if (!std::ranges::contains(different, rule)) different.push_back(rule);
+  }
+  return first_names(different, 3);
+}
 
 std::string overview_json(const Overview& overview) {
   const nlohmann::json json = to_json_value(overview);  // This type sorts the keys.

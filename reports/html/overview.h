@@ -13,14 +13,32 @@
 #include "reports/html/summary.h"
 #include "reports/statistics.h"
 
+namespace faultline {
+struct JsonFields;
+}
+
 namespace faultline::reports {
 
-/// The failures of a hunt that are assumed to have the same cause.
+/// A row of the index.
+struct FailedRun {
+  std::uint64_t seed = 0;
+  std::string rule{};
+  /// It replays the run in the folder of the index. It is empty if the scenario was not saved.
+  std::string command{};
+  std::string folder{};  // Only a run that does not replay has a report beside that of its cause.
+};
+
+void list_fields(const JsonFields& field, FailedRun& it);
+
+/// The failures of a campaign or a hunt that are assumed to have the same cause.
 struct FailureGroup {
   std::string folder{};              // The folder of the representative report.
   std::set<std::string> symptoms{};  // The rules that any failure in the group violated.
   /// The number of failures, by the first rule that each failure broke.
   std::map<std::string, std::uint64_t> failures{};
+  std::string rule{};
+  bool is_expected = false;  // Whether the scenario's [expect] allows these failures.
+  std::vector<FailedRun> runs{};
 };
 
 struct Overview {
@@ -40,7 +58,13 @@ struct Overview {
   std::vector<std::string> own_rules{};
   std::vector<FailureGroup> causes{};
   Statistics statistics{};
+  std::set<std::string> folders{};  // Of all reports that the campaign has written.
 };
+
+/// Returns whether a run has broken a rule by losing records. Any other loss is tolerated.
+bool has_forbidden_loss(const Statistics& statistics);
+/// Lists the first few different rules, for a headline.
+std::string rules_text(const std::vector<std::string>& rules);
 
 std::string overview_json(const Overview& overview);
 /// Errors: malformed.

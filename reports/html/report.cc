@@ -4,8 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
-#include <map>
 
 #include "reports/explanation_text.h"
 #include "reports/html/assets.h"
@@ -25,6 +23,9 @@ constexpr std::size_t max_shown_bytes = 60'000;
 // The trails of records get the room that the rest of a report leaves, up to their own limit.
 constexpr std::size_t max_report_bytes = 4'800'000;
 constexpr std::size_t max_trails_bytes = 2'000'000;
+constexpr std::string_view summary_tag = R"(<script type="application/json" id="summary-data">)";
+constexpr std::string_view old_report_tag =
+    R"(<p id="old-report" class="card" style="margin-top:12px">)";
 
 std::string list_items(std::span<const std::string> items) {
   std::string html;
@@ -111,90 +112,12 @@ Result<std::string_view> part_of_report(std::string_view page, std::string_view 
   return page.substr(begin, end - begin);
 }
 
-std::string url_path(std::string_view path) {
-  std::string url;
-  for (const char c : path) {
-    const auto byte = static_cast<unsigned char>(c);
-    url += std::isalnum(byte) != 0 || c == '/' || c == '-' || c == '.'
-               ? std::string(1, c)
-               : fmt::format("%{:02X}", byte);
-  }
-  return url;
-}
+}  // namespace
 
 std::string_view tone_of(const Summary& summary) {
   if (outcome_of_verdict(summary.verdict) != Outcome::passed) return "bad";
   return summary.impact.any() ? "affected" : "good";
 }
-
-std::string verdict_html(const Overview& overview) {
-  const char* passing_tone = overview.warns ? "affected" : "good";
-  const std::string_view tone = overview.failed ? "bad" : passing_tone;
-  return fmt::format(R"(<b class="verdict {}">{}</b> {})", tone, markup(overview.verdict),
-                     element("code", overview.name));
-}
-
-// `more` is the markup for the other failures with the same cause.
-std::string entry_html(const IndexEntry& entry, std::string_view more) {
-  const Summary& summary = entry.summary;
-  std::string chain;
-  for (const Cause& cause : summary.explanation.chain) chain += element("li", cause.text);
-  std::string origin = summary.origin + (summary.caveat.empty() ? "" : " " + summary.caveat);
-  for (const std::string& mistake : summary.mistakes)
-    origin += " Known bug enabled for this run: " + mistake + ".";
-  return fmt::format(
-      R"(<article class="card"><p class="facts"><b class="verdict {}">{}</b> {} {} {}</p>)"
-      R"(<h2><a href="{}/report.html">{}</a></h2><ol>{}</ol><p class="aside">{}</p>{}<pre class="command">{}</pre></article>)",
-      tone_of(summary), markup(verdict_text(summary.verdict, summary.impact)),
-      element("code", summary.anomaly), element("span", summary.name),
-      summary.seed ? fmt::format("<span>seed {}</span>", *summary.seed) : "",
-      url_path(entry.folder), markup(summary.headline), chain, markup(origin), more,
-      markup(summary.command));
-}
-
-// Each cause gets one entry. Reports from other shards or earlier hunts that share a symptom with
-// the cause become links in that entry.
-std::string entries_html(std::span<const IndexEntry> entries, std::span<const Overview> overviews) {
-  std::vector<FailureGroup> causes;
-  for (const Overview& overview : overviews)
-    causes.insert(causes.end(), overview.causes.begin(), overview.causes.end());
-  std::erase_if(causes, [&](const auto& cause) {
-    return std::ranges::count(entries, cause.folder, &IndexEntry::folder) == 0;
-  });
-
-  std::map<std::string, std::string> more;  // The map is keyed by the folder of each cause.
-  for (const FailureGroup& cause : causes) {
-    std::vector<std::string> counts;
-    for (const auto& [symptom, count] : cause.failures)
-      counts.push_back(fmt::format("{} × {}", count, symptom));
-    more[cause.folder] = markup(fmt::format("Failures with this cause, by their first finding: {}.",
-                                            fmt::join(counts, ", ")));
-  }
-
-  std::vector<const IndexEntry*> listed;
-  for (const IndexEntry& entry : entries) {
-    // A general rule, such as the one for unexpected errors, has many symptoms, so its pages are
-    // not merged.
-    const auto cause = std::ranges::find_if(
-        causes, [&](const auto& one) { return one.symptoms.contains(entry.summary.anomaly); });
-    if (cause == causes.end() || more.contains(entry.folder)) {
-      listed.push_back(&entry);
-    } else {
-      more[cause->folder] += fmt::format(R"( See also <a href="{}/report.html">{}</a>.)",
-                                         url_path(entry.folder), markup(entry.folder));
-    }
-  }
-
-  std::string html;
-  for (const IndexEntry* entry : listed)
-    html += entry_html(*entry, more.contains(entry->folder)
-                                   ? R"(<p class="aside">)" + more.at(entry->folder) + "</p>"
-                                   : "") +
-            "\n";
-  return html;
-}
-
-}  // namespace
 
 std::string render_report(const Summary& summary, const Diagram& diagram) {
   const std::vector<Cause>& chain = summary.explanation.chain;
@@ -265,9 +188,8 @@ std::string render_report(const Summary& summary, const Diagram& diagram) {
 bool is_html(std::string_view text) { return text.starts_with('<'); }
 
 Result<Summary> summary_in(std::string_view page) {
-  constexpr std::string_view open = R"(<script type="application/json" id="summary-data">)";
-  const std::string_view script = TRY(part_of_report(page, open, "</script>"));
-  return read_summary(script.substr(open.size()));
+  const std::string_view script = TRY(part_of_report(page, summary_tag, "</script>"));
+  return read_summary(script.substr(summary_tag.size()));
 }
 
 Result<std::string_view> diagram_json_in(std::string_view page) {
@@ -280,30 +202,28 @@ Result<std::string> picture_in(std::string_view page) {
   return std::string(svg) + "</svg>\n";
 }
 
-std::string index_html(std::string_view title, std::span<const IndexEntry> entries,
-                       std::span<const Overview> overviews) {
-  // A single campaign is the subject of the whole page. With several campaigns, each gets an
-  // expandable line.
-  const bool is_single = overviews.size() == 1;
-  std::string campaigns;
-  for (const Overview& overview : overviews) {
-    campaigns +=
-        is_single ? overview_html(overview)
-                  : fmt::format(
-                        "<details class=\"campaign\"><summary>{} {}</summary>\n{}</details>\n",
-                        verdict_html(overview), markup(overview.headline), overview_html(overview));
-  }
+Result<std::string> with_command(std::string page, const std::string& command) {
+  Summary summary = TRY(summary_in(page));
+  if (summary.command == command) return page;
+  const std::string shown = ">" + markup(summary.command) + "<";
+  if (const std::size_t at = page.find(shown); at != std::string::npos)
+    page.replace(at, shown.size(), ">" + markup(command) + "<");
 
-  std::string headline = fmt::format("{} report{}", entries.size(), entries.size() == 1 ? "" : "s");
-  if (overviews.size() > 1) headline = fmt::format("{} campaigns, {}", overviews.size(), headline);
-  return fill_slots(assets::index_html,
-                    {{"title", markup(title)},
-                     {"verdict", is_single ? verdict_html(overviews.front()) : ""},
-                     {"headline", markup(is_single ? overviews.front().headline : headline)},
-                     {"entries", entries_html(entries, overviews)},
-                     {"campaigns", campaigns},
-                     {"build", markup(assets::build)},
-                     {"styles", std::string(assets::styles)}});
+  summary.command = command;
+  const std::string_view stored = TRY(part_of_report(page, summary_tag, "</script>"));
+  return page.replace(static_cast<std::size_t>(stored.data() - page.data()), stored.size(),
+                      std::string(summary_tag) + script_json(summary_json(summary)));
+}
+
+bool is_marked_as_old(std::string_view page) { return page.contains(old_report_tag); }
+
+std::string marked_as_old(std::string page) {
+  const std::size_t headline = page.find("<h1");
+  if (headline == std::string::npos || is_marked_as_old(page)) return page;
+  return page.insert(headline,
+                     std::string(old_report_tag) +
+                         "<b>This report is old.</b> A later run has written its "
+                         "results into the same folder, and this is not one of them.</p>");
 }
 
 }  // namespace faultline::reports

@@ -23,9 +23,20 @@ Result<Summary> summary_in(std::string_view page);
 Result<std::string> picture_in(std::string_view page);
 Result<std::string_view> diagram_json_in(std::string_view page);
 
+/// Returns the page with another command to replay it. Errors: malformed.
+Result<std::string> with_command(std::string page, const std::string& command);
+/// Returns the page with a notice above its headline, which says that a later run has superseded
+/// it.
+std::string marked_as_old(std::string page);
+bool is_marked_as_old(std::string_view page);
+
+/// Returns the CSS class of the verdict.
+std::string_view tone_of(const Summary& summary);
+
 struct IndexEntry {
   std::string folder;  // The folder of report.html, relative to the index.
   Summary summary;
+  bool is_old = false;  // See marked_as_old().
 };
 
 /// Returns a folder's index page, which summarizes its campaigns or its hunt and lists its reports.

@@ -59,7 +59,7 @@ def test_every_text_file_has_a_head():
     assert "! power_loss of " in (FOLDER / "timeline.txt").read_text()
     assert (
         summary["hash"]
-        in call(*shlex.split(summary["command"])[1:], "--json", "--no-shrink").stdout
+        in call(*shlex.split(summary["command"])[1:], "--json", "--no-shrink", cwd=FOLDER).stdout
     )
 
 

@@ -122,7 +122,7 @@ class Bench:
             ]
 
         if not written():
-            self.run(release, folder / f"failed/{seed}.toml", seed, "--out", folder)
+            self.run(release, next(folder.glob(f"failed/{seed}-*.toml")), seed, "--out", folder)
         return written()[0]
 
     def is_in_fixed(self, bug, report, seed, seeds):
@@ -145,7 +145,7 @@ class Bench:
         episodes = sum(int(run["episodes"] or 0) for run in hunt["runs"])
         result = f"not found in {hunt['minutes']:.0f} minutes and {episodes} episodes"
         for index, run in enumerate(hunt["runs"]):
-            if not (self.options.state / release / f"failed/{run['seed']}.toml").exists():
+            if not any((self.options.state / release).glob(f"failed/{run['seed']}-*.toml")):
                 continue
             report = self.report_of(release, run["seed"])
             if not shows(bug, report):
