@@ -149,9 +149,15 @@ void SimDisk::power_lost_outside() {
     if (!file) continue;
     catch_up(*file);
     stream = source.child("file").stream(file->path);
+    const std::uint64_t bytes = file->cache.size();
     const PageCache::Loss loss = file->cache.power_loss(choices, options_.has_journal);
     file->dirty_since = no_deadline;
-    if (loss.pages > 0 || loss.length) file->has_new_fault = true;
+    if (loss.pages == 0 && !loss.length) continue;
+    file->has_new_fault = true;
+    const std::uint64_t left = file->cache.size();
+    const auto kind = left < bytes ? FileLoss::Kind::end : FileLoss::Kind::writes;
+    if (kernel_.tap.on_file_loss)
+      kernel_.tap.on_file_loss(host_.id, {kind, file->path, bytes, left});
   }
 }
 

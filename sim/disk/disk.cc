@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/disk/file.h"
+#include "sim/disk/file_loss.h"
 #include "sim/network/internet.h"
 
 namespace faultline::sim {
@@ -305,6 +306,10 @@ void SimDisk::power_lost(Choices& choices) {
     operation.dead = true;
   }
 
+  const auto& tell_loss = kernel_.tap.on_file_loss;
+  const auto listing = [this] { return list_files(*names_->find("").value()); };
+  const FileListing before = tell_loss ? listing() : FileListing();
+  std::vector<std::uint64_t> changed;
   PageCache::Loss total;
   const std::size_t lost_names =
       names_->power_loss(choices, options_.has_journal, [&](Inode& inode) {
@@ -316,7 +321,11 @@ void SimDisk::power_lost(Choices& choices) {
         total.pages += loss.pages;
         total.torn += loss.torn;
         if (loss.length) kernel_.faults.count(FaultKind::lost_length);
+        if (loss.pages > 0 || loss.length) changed.push_back(inode.id);
       });
+  if (tell_loss) {
+    for (const FileLoss& loss : file_losses(before, listing(), changed)) tell_loss(host_.id, loss);
+  }
 
   for (std::size_t i = 0; i < lost_names; ++i) kernel_.faults.count(FaultKind::lost_name);
   for (std::size_t i = 0; i < total.pages; ++i) kernel_.faults.count(FaultKind::lost_page);

@@ -1,5 +1,5 @@
-// A Tap shows an observer data that the trace only hashes: the bytes on every connection, and the
-// state of a node between its turns.
+// A Tap shows an observer data that the trace only hashes: the bytes on every connection, the
+// state of a node between its turns, and the files that a power loss has damaged.
 //
 // A tap changes nothing: it adds no event and consumes no random number, so a run has the same hash
 // with and without a tap.
@@ -9,6 +9,7 @@
 #include <functional>
 
 #include "base/bytes.h"
+#include "sim/disk/file_loss.h"
 #include "sim/options.h"
 
 namespace faultline::sim {
@@ -34,6 +35,8 @@ struct Tap {
   std::function<void(const Flow& flow)> on_close{};
   /// Called after the fibers of `node` have run and are suspended again.
   std::function<void(NodeId node)> after_turn{};
+  /// Called during a power loss of `node`, for each file that does not survive it as it was.
+  std::function<void(NodeId node, const FileLoss& loss)> on_file_loss{};
 };
 
 }  // namespace faultline::sim
