@@ -58,6 +58,7 @@ class ReaderTable {
   struct Mark {
     Time passed = no_deadline;
     bool was_read = false;
+    std::uint32_t value_row = no_row;  // What the reader got first. A lost record has a successor.
 
     void note(Time at, bool is_read) {
       passed = std::min(passed, at);
@@ -109,8 +110,11 @@ class ReaderTable {
     if (polled.begin == polled.end) return;
     Partitions& reader = reader_of(operation);
     for (std::uint32_t r = polled.begin; r < polled.end; ++r) {
-      if (const std::uint32_t index = model_.index_of(r); index != no_row)
-        marks_of(reader, history_.records[r].partition)[index].note(operation.completed, true);
+      const std::uint32_t index = model_.index_of(r);
+      if (index == no_row) continue;
+      Mark& mark = marks_of(reader, history_.records[r].partition)[index];
+      if (!mark.was_read) mark.value_row = model_.value_rows[r];
+      mark.note(operation.completed, true);
     }
   }
 
@@ -119,7 +123,9 @@ class ReaderTable {
     if (!marks.empty()) marks.back().note(replaced_at(history_, partition), false);
     for (std::size_t i = marks.size(); i-- > 1;) marks[i - 1].note(marks[i].passed, false);
     for (std::uint32_t index = 0; index < marks.size(); ++index) {
-      const std::uint32_t row = model_.at_index(partition.value(), index).value_row;
+      const std::uint32_t row = marks[index].value_row != no_row
+                                    ? marks[index].value_row
+                                    : model_.at_index(partition.value(), index).value_row;
       const LogModel::Value& value = model_.values[row];
       if (value.writer == no_row || value.first_index != index) continue;
       const LogOperation& send = history_.operations[value.writer];
