@@ -37,7 +37,8 @@ struct RunEvent {
     late_request,  // A request reached `node` after its sender had stopped waiting.
     // `node` sent a response, but the client closed the connection without receiving it.
     lost_response,
-    phase,  // A phase of the run. Such an event has no node.
+    phase,      // A phase of the run. Such an event has no node.
+    lost_file,  // What the power loss of `node` at the same instant has done to one file.
   };
 
   /// A stable id, such as "replica.truncated". Events of one kind differ only in names and numbers.
@@ -51,7 +52,8 @@ struct RunEvent {
   Role role = Role::change;
   Time at{};
   /// For `Role::step`, the numbers that identify the affected items, such as offsets or versions.
-  /// For an event that removes the end of a log, the new end and the old one.
+  /// For an event that removes the end of a log, the new end and the old one. For another change,
+  /// at most one number: its position in a log.
   std::vector<std::int64_t> offsets{};
   /// For `Role::step`, the number of the item that caused this step.
   std::optional<std::int64_t> because_of{};

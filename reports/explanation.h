@@ -27,6 +27,8 @@ struct Cause {
   /// The step put data or a guarantee at risk, or is an operation that shows the violation. A
   /// shortened chain keeps it.
   bool is_damage = false;
+  /// The failure needs this step, or the user has ordered it. A shortened chain keeps it.
+  bool is_needed = false;
   /// How many acknowledged records this step has lost, and when the first of them was sent.
   std::uint64_t records_lost = 0;
   Duration lost_since{};

@@ -9,6 +9,8 @@
 #include <sstream>
 #include <utility>
 
+#include "checkers/sentence.h"
+
 namespace faultline::reports {
 namespace {
 
@@ -16,10 +18,8 @@ constexpr std::size_t step_columns = 48;
 
 constexpr std::size_t chain_columns = 110;
 constexpr std::size_t bar_columns = 16;
-
-std::string instant_text(Duration at) {
-  return fmt::format("{:.3f} s", std::chrono::duration<double>(at).count());
-}
+// So few faults were chosen by a person or by shrinking, and the failure probably needs them all.
+constexpr std::ptrdiff_t few_faults = 3;
 
 std::string odds_bar(Odds odds) {
   const std::string bar((bar_columns * odds.failed + odds.runs - 1) / odds.runs, '#');
@@ -111,9 +111,9 @@ const Cause* main_fault(const std::vector<Cause>& chain, const Cause& largest_lo
   return main;
 }
 
-// The links that have lost no records are left out first, and the largest loss never is.
-// The first links show the faults and the last ones the impact, so the middle is left out first. A
-// chain that is still too long without all its optional links is printed anyway.
+// Reactions are left out first, then the faults if there are only a few, and then the smaller
+// losses. The first links show the faults and the last ones the impact, so the middle is left out
+// first. A chain that is still too long without all its optional links is printed anyway.
 std::string links_text(const std::vector<Cause>& chain, std::size_t lines_max) {
   const bool is_of_program = std::ranges::any_of(
       chain, [](const Cause& cause) { return cause.id.starts_with("program."); });
@@ -126,18 +126,24 @@ std::string links_text(const std::vector<Cause>& chain, std::size_t lines_max) {
     const bool is_needed =
         is_of_program ? cause->kind == Cause::Kind::fault || cause->id == first_error_id
                       : &*cause == fault || (&*cause == &largest_loss && cause->records_lost > 0);
-    if (cause + 1 != chain.end() && !cause->is_damage && !is_needed)
+    if (cause + 1 != chain.end() && !cause->is_damage && !cause->is_needed && !is_needed)
       optional.push_back(links.size());
     links.push_back(
         wrapped(fmt::format("  {:>9} {}", instant_text(cause->at), links.empty() ? "  " : "->"),
                 cause->text));
   }
 
-  const auto lost_by = [&](std::size_t link) { return chain[link].records_lost; };
-  stable_sort_by(optional, lost_by);
+  const bool has_few_faults = std::ranges::count_if(chain, [](const Cause& cause) {
+                                return cause.kind == Cause::Kind::fault && !cause.is_needed;
+                              }) <= few_faults;
+  const auto worth = [&](std::size_t link) -> std::uint64_t {
+    if (chain[link].records_lost > 0) return 1 + chain[link].records_lost;
+    return has_few_faults && chain[link].kind == Cause::Kind::fault ? 1 : 0;
+  };
+  stable_sort_by(optional, worth);
   std::string shortest = joined_links(links);
   while (line_count(shortest) > lines_max && !optional.empty()) {
-    const auto middle = optional.begin() + std::ranges::count(optional, 0u, lost_by) / 2;
+    const auto middle = optional.begin() + std::ranges::count(optional, 0u, worth) / 2;
     links[*middle].clear();
     optional.erase(middle);
     // Leaving out a single line saves nothing, because another line takes its place.
@@ -177,8 +183,7 @@ std::string sequences_text(const Explanation& explanation) {
   for (const auto& [title, steps] : explanation.sequences) {
     text += "\n" + title + ":\n";
     for (const SequenceStep& step : std::span(steps).first(std::min(steps.size(), steps_max)))
-      text += fmt::format("  {:>8.3f} s  {:<28}  {}{}\n",
-                          std::chrono::duration<double>(step.at).count(),
+      text += fmt::format("  {:>10}  {:<28}  {}{}\n", instant_text(step.at),
                           step.to.empty() ? step.from : step.from + " -> " + step.to, step.label,
                           step.problem.empty() ? "" : "  <- " + step.problem);
     if (steps.size() > steps_max) text += "  The report has further steps.\n";
@@ -233,6 +238,11 @@ std::string group_heading(const std::vector<CauseGroup>& groups, std::size_t ind
 }
 
 }  // namespace
+
+std::string instant_text(Duration at) {
+  std::string text = checkers::seconds_text(Time(at));
+  return text.erase(text.find('.') + 4, 3);
+}
 
 std::string hidden_difference(const RecordHistory& history) {
   const std::size_t index = history.first_difference;

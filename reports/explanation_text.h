@@ -11,8 +11,8 @@ namespace faultline::reports {
 
 /// Formats the causal chain: one line for each link, with its time. The history of a program's
 /// record, its stack trace and the fix follow. A chain that would have more than `lines_max` lines
-/// loses links in its middle. It keeps the steps that did the damage, the first fault, and a
-/// program's faults and its first error.
+/// loses links in its middle. It keeps the steps that did the damage, those that are needed, the
+/// first fault, and a program's faults and its first error.
 std::string chain_text(const Explanation& explanation, std::size_t lines_max = SIZE_MAX);
 /// The two parts of chain_text(): up to the stack trace, and from there on.
 std::string causes_text(const Explanation& explanation, std::size_t lines_max = SIZE_MAX);
@@ -28,6 +28,10 @@ std::string group_text(const CauseGroup& group);
 std::string fix_text(const std::string& fix);
 /// Formats the results of the experiments, followed by the causal chain.
 std::string explanation_text(const Explanation& explanation);
+
+/// Returns a text such as "3.887 s". The time is truncated, as in events.txt, so that a search for
+/// these digits finds the event there.
+std::string instant_text(Duration at);
 
 /// Returns a text such as "necessary" or "cannot tell".
 std::string_view need_text(PartExperiment::Need need);

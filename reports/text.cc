@@ -141,10 +141,10 @@ std::vector<Row> vacuity_rows(const Vacuity& did, const checkers::Impact& impact
     return fmt::format("{} records, {} of them read ({})", records, read, share(read, records));
   };
   std::vector<Row> rows;
-  rows.push_back(
-      {"operations", fmt::format("{} ({} sends, {} polls): {} ok, {} failed, {} indefinite ({})",
-                                 did.operations, did.sends, did.polls, did.ok, did.failed,
-                                 did.indefinite, share(did.indefinite, did.operations))});
+  rows.push_back({std::string(operations_label),
+                  fmt::format("{} ({} sends, {} polls): {} ok, {} failed, {} indefinite ({})",
+                              did.operations, did.sends, did.polls, did.ok, did.failed,
+                              did.indefinite, share(did.indefinite, did.operations))});
   const std::uint64_t lost = impact.acks_all.lost + impact.acks_1.lost;
   std::string acknowledged = records_read(did.acknowledged, did.acknowledged_read, lost);
   if (const std::uint64_t dropped = impact.by_share_groups.lost; dropped > 0) {
@@ -156,8 +156,8 @@ std::vector<Row> vacuity_rows(const Vacuity& did, const checkers::Impact& impact
     rows.push_back({"sent, acks=0",
                     records_read(did.sent_acks_0, did.sent_acks_0_read, impact.acks_0.lost), true});
   rows.push_back({"read", fmt::format("{} records in {} polls", did.records_read, did.ok_polls)});
-  rows.push_back({"faults", fmt::format("{}, {} of them during an operation", did.faults,
-                                        did.faults_overlapping)});
+  rows.push_back({std::string(faults_label), fmt::format("{}, {} of them during an operation",
+                                                         did.faults, did.faults_overlapping)});
   if (!did.never_polled.empty()) rows.push_back({"never polled", first_names(did.never_polled, 8)});
   if (!did.never_read_to_end.empty())
     rows.push_back({"end not read", first_names(did.never_read_to_end, 8)});

@@ -7,6 +7,7 @@
 
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "checkers/history.h"
@@ -14,6 +15,10 @@
 #include "reports/row.h"
 
 namespace faultline::reports {
+
+/// The rows of vacuity_rows() that count the operations, and the history's intervals of faults.
+inline constexpr std::string_view operations_label = "operations";
+inline constexpr std::string_view faults_label = "faults";
 
 /// Returns at most `count` of the names, as in "a, b and 3 more".
 std::string first_names(std::span<const std::string> names, std::size_t count);

@@ -173,13 +173,15 @@ class WatchChecker {
   }
 
   Finding lost(const RequiredEvent& required, const Step& later) const {
-    return finding_of(
+    Finding finding = finding_of(
         anomaly::event_lost, session_, required.event->path, {required.watch, &later},
         fmt::format(
             "{} has seen zxid {} without the event {} of zxid {}{}, for which it had set a watch",
             session_.client, hex(later.zxid),
             event_text(required.event->type, required.event->path), hex(required.event->zxid),
             required.event->after ? " or earlier" : ""));
+    finding->record = required.event->zxid;
+    return finding;
   }
 
   Finding unwanted(std::string_view anomaly, const Step& event, std::string_view why) const {

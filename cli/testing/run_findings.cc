@@ -56,8 +56,7 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
 
   harness::InvestigateOptions how{.must_fail = false, .jobs = options.jobs, .branches = 5};
   if (!options.out.empty()) how.out = artifact_folder(options, input, report.seed);
-  // A report promises a replay, so its run is made again to see whether it diverges.
-  if (options.out.empty()) how.record = totals.record_of(report.seed);
+  how.record = totals.record_of(report.seed);
   if (options.shrink && !interrupted) {
     how.shrinking = to_the_end;
     how.budget = 2s;

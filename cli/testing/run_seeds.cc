@@ -42,10 +42,11 @@ harness::WorkerOutput save_run_history(const std::string& path, const harness::R
   return {path, saved ? std::nullopt : std::optional(saved.error().detail)};
 }
 
+// If a failure will not be shrunk, the events of this very run explain it, which saves a run.
 bool is_recorded_at_once(const RunOptions& options, const RunInput& input) {
+  const bool is_costly = topology_of(input.failure.scenario).has_server_programs;
   return input.seeds.size() == 1 && can_replay(input.failure.scenario) && !options.twice &&
-         (options.no_shrink || !options.out.empty()) &&
-         topology_of(input.failure.scenario).has_server_programs;
+         (options.no_shrink || (is_costly && !options.out.empty()));
 }
 
 // Runs one seed in a worker.
@@ -66,7 +67,9 @@ harness::SeedAnswer run_seed(const RunOptions& options, const RunInput& input, s
     harness::RecordedRun run = harness::record_in_this_process(scenario, seed, watching(options),
                                                                [](Time) { return false; });
     save(run.result);
-    answer = {.report = harness::report_of(run.result), .record = std::move(run.record)};
+    answer.report = harness::report_of(run.result);
+    if (!run.record.violations.empty() || topology_of(scenario).has_server_programs)
+      answer.record = std::move(run.record);
   } else {
     const harness::RunResult result = harness::run_scenario(scenario, seed, watching(options));
     save(result);

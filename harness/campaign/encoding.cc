@@ -27,6 +27,14 @@ static void list_fields(const reports::JsonFields& field, AnomalyCount& it) {
 
 }  // namespace faultline::checkers
 
+namespace faultline::reports {
+
+static void list_fields(const JsonFields& field, ReportSubject& it) {
+  field("of", it.of)("offset", it.offset)("group", it.group);
+}
+
+}  // namespace faultline::reports
+
 namespace faultline::harness {
 
 using reports::JsonFields;
@@ -59,14 +67,15 @@ void list_fields(const JsonFields& field, CodeLeads& it) {
 
 void list_fields(const JsonFields& field, LossStep& it) {
   field("event", it.event)("records", it.records)("since_ns", it.since);
+  field("has_subject", it.has_subject);
 }
 void list_fields(const JsonFields& field, Violation& it) {
   field("rule", it.rule)("subjects", it.subjects)("text", it.text)("from_ns", it.from)("at_ns",
                                                                                        it.at);
-  field("witness_times", it.witness_times)("root", it.root)("offset", it.offset)(
+  field("witness_times", it.witness_times)("root", it.root)("subject", it.subject)(
       "witness", it.witness)("spans", it.spans);
   field("interests", it.interests)("fix", it.fix)("groups", it.groups)("leads", it.leads);
-  field("sequences", it.sequences)("losses", it.losses);
+  field("sequences", it.sequences)("losses", it.losses)("complete_at_ns", it.complete_at);
 }
 
 void list_fields(const JsonFields& field, RunRecord& it) {

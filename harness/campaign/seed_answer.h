@@ -21,8 +21,8 @@ struct WorkerOutput {
 
 struct SeedAnswer {
   SeedReport report;
-  /// Usually a seed is run again if its events are needed. But a run of Apache Kafka costs a
-  /// minute, and recording adds little to that, so such a run is recorded at once.
+  /// Usually a seed is run again if its events are needed. But a single seed that is not to be
+  /// shrunk is recorded at once, as is a run of Apache Kafka, which costs a minute.
   std::optional<RunRecord> record{};
   /// A run that does not replay is explained and reported by its worker.
   reports::Explanation explanation{};

@@ -11,12 +11,14 @@
 #include "harness/campaign/masked_output.h"
 #include "harness/campaign/output_files.h"
 #include "harness/campaign/own_process.h"
+#include "harness/campaign/shared_queue.h"
 #include "harness/report/file_hashes.h"
 #include "harness/report/history_files.h"
 #include "harness/report/replay.h"
 #include "harness/report/run_diagram.h"
 #include "harness/report/run_summary.h"
 #include "harness/scenario/document.h"
+#include "harness/why/causal_chain.h"
 #include "reports/html/report.h"
 #include "reports/timeline.h"
 
@@ -33,12 +35,14 @@ constexpr const char* artifact_names[] = {
     "expected.txt", "output.txt",  "output.diff"};
 constexpr std::size_t names_of_each_artifact = 6;  // They come first.
 
-// Returns the events to show. It omits `step` events, which are too numerous, and `circumstance`
-// events, whose texts are not sentences.
-std::vector<RunEvent> readable_events(const RunRecord& record) {
+// Returns the events to show. It omits the `step` events that are not in `chain`, because they are
+// too numerous, and `circumstance` events, whose texts are not sentences.
+std::vector<RunEvent> readable_events(const RunRecord& record,
+                                      std::span<const reports::Cause> chain) {
   std::vector<RunEvent> events = record.events;
-  std::erase_if(events, [](const RunEvent& event) {
-    return event.role == RunEvent::Role::step || event.role == RunEvent::Role::circumstance;
+  std::erase_if(events, [&](const RunEvent& event) {
+    return event.role == RunEvent::Role::circumstance ||
+           (event.role == RunEvent::Role::step && !is_in_chain(event, chain));
   });
   return events;
 }
@@ -98,7 +102,7 @@ Result<> write_run(const std::filesystem::path& folder, const Failure& failure,
   reports::Summary summary = summary_of(failure, run.result);
   add_replay(failure, summary);
   summary.read_files = hash_files(run.result.program.read_paths);
-  const std::vector<RunEvent> events = readable_events(record);
+  const std::vector<RunEvent> events = readable_events(record, failure.explanation.chain);
   const HistoryFiles files = history_files(run.result, events);
 
   if (!summary.is_real) {
@@ -116,7 +120,7 @@ Result<> write_run(const std::filesystem::path& folder, const Failure& failure,
 
 Result<> write_crash(const std::filesystem::path& folder, const Failure& failure,
                      const RunRecord& record, const std::string& how) {
-  const std::vector<RunEvent> events = readable_events(record);
+  const std::vector<RunEvent> events = readable_events(record, failure.explanation.chain);
   const std::string timeline =
       events_text(std::span(events).last(std::min(events.size(), last_events))) +
       "              > its process was " + how + "\n";
@@ -174,18 +178,25 @@ Result<> write_artifact_of(const std::string& folder, const Failure& failure,
   return write_run(folder, failure, record, run);
 }
 
-Result<> write_artifact(const std::string& folder, const Failure& failure,
-                        const RunRecord& record) {
+Result<std::optional<std::uint64_t>> write_artifact(const std::string& folder,
+                                                    const Failure& failure,
+                                                    const RunRecord& record) {
   const std::filesystem::path path(folder);
   TRY(make_room(folder, failure));
 
-  if (!record.outcome.crash.empty())
-    return write_crash(path, failure, record, record.outcome.crash);
-  Result<> outcome = in_own_process(
-      [&] { return write_run(path, failure, record, run_for_diagram(failure, record)); });
+  SharedQueue hashes;
+  Result<> outcome = Error(Errc::internal, record.outcome.crash);
+  if (record.outcome.crash.empty()) {
+    outcome = in_own_process([&] {
+      const SampledRun run = run_for_diagram(failure, record);
+      if (hashes.usable()) hashes.push({run.result.hash, ""});
+      return write_run(path, failure, record, run);
+    });
+  }
   if (!outcome && outcome.error() == Errc::internal)
     outcome = write_crash(path, failure, record, outcome.error().detail);
-  return outcome;
+  TRY(outcome);
+  return hashes.pop().transform([](const SharedQueue::Message& hash) { return hash.tag; });
 }
 
 Result<> write_history_and_logs(const std::string& folder, const RunResult& result) {

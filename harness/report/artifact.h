@@ -2,7 +2,9 @@
 // run. docs/guides/testing/reports.md lists the files.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,9 +26,12 @@ void remove_artifact(const std::filesystem::path& folder);
 
 /// The last stage of investigate(). Repeats the run of `record` in a separate process, and writes
 /// into `folder`, which is created if it does not exist. The artifact of a crash has the events up
-/// to the crash and the last output on stderr. Errors: io_error, already_exists,
-/// resource_exhausted.
-Result<> write_artifact(const std::string& folder, const Failure& failure, const RunRecord& record);
+/// to the crash and the last output on stderr.
+/// Returns: the hash of the repeated run, unless it has crashed.
+/// Errors: io_error, already_exists, resource_exhausted.
+Result<std::optional<std::uint64_t>> write_artifact(const std::string& folder,
+                                                    const Failure& failure,
+                                                    const RunRecord& record);
 
 /// Like write_artifact(), for a run that has been made already.
 Result<> write_artifact_of(const std::string& folder, const Failure& failure,

@@ -1,12 +1,21 @@
 #include "harness/report/run_diagram.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <map>
 #include <optional>
+#include <ranges>
 #include <set>
+#include <string>
 #include <utility>
 
+#include "harness/faults/words.h"
 #include "harness/report/run_summary.h"
+#include "harness/why/causal_chain.h"
 #include "harness/why/explainer.h"
+#include "reports/explanation_text.h"
+#include "reports/html/diagram_json.h"
 
 namespace faultline::harness {
 namespace {
@@ -49,12 +58,20 @@ bool waits_matter(const reports::Diagram& diagram, const checkers::Finding& find
 // Marks the phases of the run, and ends the diagram before the audit, which kills all processes.
 // The audit stays in the diagram if the finding was made during it.
 void add_phases(reports::Diagram& diagram, std::span<const RunEvent> events, Time last_instant) {
+  const Time end_of_run = diagram.end;
   for (const RunEvent& event : events) {
     if (event.role != RunEvent::Role::phase) continue;
     diagram.marks.push_back(
         {.at = event.at, .kind = reports::Mark::Kind::phase, .text = event.text});
-    if (begins_audit(event) && event.at >= last_instant) diagram.end = event.at;
+    if (!begins_audit(event) || event.at < last_instant || event.at >= diagram.end) continue;
+    diagram.end = event.at;
+    diagram.omitted.push_back(
+        fmt::format("The page ends at {}, before the last checks of the run ({}).",
+                    reports::instant_text(event.at - Time{}), event.text));
   }
+  std::erase_if(diagram.faults, [&](const checkers::FaultInterval& fault) {
+    return fault.begin >= diagram.end && diagram.end < end_of_run;
+  });
   const auto too_late = [&](const auto& item) { return item.at >= diagram.end; };
   std::erase_if(diagram.marks, too_late);
   std::erase_if(diagram.log.states, too_late);
@@ -78,6 +95,7 @@ reports::Diagram empty_diagram(std::span<const Time> instants, const RunRecord& 
 
 // The messages of the harness's own readers stay only if the finding is about their reads.
 void set_observers_aside(reports::Diagram& diagram, const NodeNames& observers) {
+  std::vector<std::string> silenced;
   for (reports::Lane& lane : diagram.lanes) {
     const auto is_witness = [&](const reports::Operation& operation) {
       return operation.offending && operation.lane == lane.name;
@@ -85,10 +103,34 @@ void set_observers_aside(reports::Diagram& diagram, const NodeNames& observers) 
     lane.observer = std::ranges::count(observers, lane.name) > 0 &&
                     std::ranges::none_of(diagram.operations, is_witness);
     if (!lane.observer) continue;
-    std::erase_if(diagram.messages, [&](const reports::Message& message) {
+    const auto is_its = [&](const reports::Message& message) {
       return message.from == lane.name || message.to == lane.name;
-    });
+    };
+    if (std::erase_if(diagram.messages, is_its) > 0) silenced.push_back(lane.name);
   }
+  if (!silenced.empty())
+    diagram.omitted.push_back(
+        fmt::format("The messages of the harness's own {} are left out.", listed(silenced)));
+}
+
+// A fault that hits several nodes at once counts once, as it does in the row "injected".
+void note_omitted_steps(reports::Diagram& diagram, std::span<const reports::Cause> chain,
+                        std::span<const RunEvent> events) {
+  if (chain.empty()) return;
+  std::map<std::pair<Time, Subject>, bool> is_shown;
+  for (const RunEvent& event : events) {
+    if (event.role != RunEvent::Role::fault || event.subjects.empty() ||
+        event.at > Time(chain.back().at))
+      continue;
+    is_shown[{event.at, event.subjects.front()}] |= is_in_chain(event, chain);
+  }
+  const auto left_out = std::ranges::count(is_shown | std::views::values, false);
+  diagram.omitted.push_back(
+      left_out == 0
+          ? "The chain has only the steps that bear on the violation. events.txt has the others."
+          : fmt::format("The chain leaves out {} of the {} faults and actions before the violation "
+                        "was seen, and other steps. events.txt has them.",
+                        left_out, is_shown.size()));
 }
 
 void complete(reports::Diagram& diagram, reports::Diagram captured, const DiagramSources& sources,
@@ -106,6 +148,8 @@ void complete(reports::Diagram& diagram, reports::Diagram captured, const Diagra
                  result.is_log ? reports::operations_of(result.history) : result.operations,
                  finding.witness);
   diagram.cycle = finding.cycle;
+  diagram.about = record.subject_of(finding.anomaly);
+  note_omitted_steps(diagram, failure.explanation.chain, record.events);
   if (sources.fill) sources.fill(diagram, result, finding);
   diagram.plots_waits = waits_matter(diagram, finding);
 
@@ -119,6 +163,7 @@ void complete(reports::Diagram& diagram, reports::Diagram captured, const Diagra
   }
   set_observers_aside(diagram, topology.observers);
   add_phases(diagram, record.events, instants_of(failure.explanation, record).back());
+  reports::complete_nearest_messages(diagram);
 }
 
 }  // namespace
@@ -138,8 +183,10 @@ SampledRun run_for_diagram(const Failure& failure, const RunRecord& record) {
   };
   RunOptions options{.keep_trace = true};
   options.on_built = [&](sim::World& world, const auto&) {
-    capture.emplace(world,
-                    reports::CaptureOptions{sources.decoder, Time(record.set_up_time), keeps});
+    capture.emplace(world, reports::CaptureOptions{.decoder = sources.decoder,
+                                                   .zero = Time(record.set_up_time),
+                                                   .keeps = keeps,
+                                                   .leaves_deferred = true});
   };
   sources = explainer_of(failure.scenario)
                 .add_diagram_sources(options, failure.scenario, record, failure.explanation);

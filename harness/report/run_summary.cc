@@ -74,6 +74,17 @@ reports::Conclusion conclusion_of_seed(Scenario scenario, const RunResult& resul
 
 reports::Facts covered_by(const harness::RunResult& result) {
   reports::Facts rows = reports::facts_of(tested_rows({{result.seed, report_of(result)}}));
+  // One fault of the scenario may be hundreds of intervals in the history, one for each failed
+  // read.
+  std::erase_if(rows, [](const auto& row) { return row.first == reports::faults_label; });
+  // The reads of the harness show nothing about the workload, but they are checked and drawn.
+  const std::uint64_t all = result.history.operations.size();
+  const std::uint64_t of_clients = result.log.vacuity.operations;
+  for (auto& [label, text] : rows) {
+    if (label == reports::operations_label && all > of_clients && of_clients > 0)
+      text = fmt::format("{}: {} in which the harness asked for the end of a log, and {}", all,
+                         all - of_clients, text);
+  }
   for (const reports::Row& row : result.sampled.system->reporting().conditions(result.sampled))
     rows.emplace_back(row.label, row.text);
   std::vector<std::string> kinds;
@@ -91,10 +102,9 @@ reports::Facts covered_by(const harness::RunResult& result) {
 
 checkers::Finding finding_to_report(const Failure& failure, const harness::RunResult& result) {
   const harness::Expect& expect = failure.scenario.expect;
-  if (result.findings.empty()) {
-    const std::vector<checkers::Finding> losses = result.tolerated_losses();
-    return losses.empty() ? checkers::Finding() : losses.front();
-  }
+  const std::vector<checkers::Finding> findings =
+      result.findings.empty() ? result.tolerated_losses() : result.findings;
+  if (findings.empty()) return {};
 
   // Prefer the rule under investigation, then unexpected losses, then other unexpected findings,
   // and finally the expected findings.
@@ -106,7 +116,7 @@ checkers::Finding finding_to_report(const Failure& failure, const harness::RunRe
     if (std::ranges::count(expect.also, finding.anomaly) > 0) return 4;
     return checkers::is_loss(finding.anomaly) ? 1 : 2;
   };
-  return *std::ranges::min_element(result.findings, {}, rank);
+  return *std::ranges::min_element(findings, {}, rank);
 }
 
 reports::Summary summary_of(const Failure& failure, const harness::RunResult& result) {

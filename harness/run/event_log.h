@@ -7,6 +7,7 @@
 // Most runs have no listener, and then nothing is kept. Adding an event never changes the run.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -33,6 +34,10 @@ using EventListener = std::function<void(RunEvent event)>;
 /// unless the finding was made during it.
 inline constexpr std::string_view audit_phase = "phase.audit";
 
+/// The first subject of the events of an operator's action. They have the role of a fault, because
+/// both come from outside.
+inline Subject action_subject(std::string name = {}) { return {"action", std::move(name)}; }
+
 class EventLog {
  public:
   EventLog() = default;
@@ -45,7 +50,7 @@ class EventLog {
   /// Adds an event for the node whose code is running. `text` continues a sentence that begins with
   /// the node's name.
   void add(std::string kind, std::string text, std::vector<Subject> subjects = {},
-           Weight weight = Weight::notable) const;
+           Weight weight = Weight::notable, std::vector<std::int64_t> offsets = {}) const;
   /// Adds any other event. The log sets the event's time.
   void add(RunEvent event) const;
   void add_phase(std::string_view kind, std::string text) const;

@@ -1,17 +1,19 @@
 // A request is late if it was delayed, and arrives after its sender has closed the connection or
 // after a later request of its kind. A response is lost if the client closes the connection without
-// it. The chain of a loss follows the partition that has lost most if a truncation there explains
-// that, and otherwise the record of the finding.
+// it.
 #include "harness/why/causal_chain.h"
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 #include <string>
 #include <tuple>
 #include <utility>
 
+#include "base/stable_sort.h"
 #include "harness/faults/words.h"
+#include "harness/why/run_record.h"
 
 namespace faultline::harness {
 namespace {
@@ -19,6 +21,8 @@ namespace {
 // The maximum number of links of each kind that a chain shows.
 constexpr std::size_t most_faults = 8;
 constexpr std::size_t most_faults_of_program = 24;  // Its failure may need a long series of them.
+constexpr std::size_t most_actions = 12;
+constexpr std::size_t most_files = 3;
 constexpr std::size_t most_of_trail = 12;
 constexpr std::size_t most_alarming = 4;
 constexpr std::size_t most_reactions = 8;
@@ -40,12 +44,15 @@ constexpr Duration immediately = 2ms;
 /// time at which the failure was probably decided.
 class ChainMaker {
  public:
-  ChainMaker(std::span<const RunEvent> events, const Violation& violation) : violation_(violation) {
+  ChainMaker(std::span<const RunEvent> events, const Violation& violation,
+             std::span<const Subject> needed)
+      : violation_(violation), needed_(needed) {
     const checkers::Rule* rule = checkers::find_rule(violation.rule);
     is_safety_violation_ = rule != nullptr && rule->severity == checkers::Severity::safety;
-    if (violation.offset) followed_ = {*violation.offset};
+    const std::optional<std::int64_t> offset = violation.subject.offset;
+    if (offset) followed_ = {*offset};
     for (const RunEvent& event : events) {
-      if (event.because_of && violation.offset && event.offsets == std::vector{*violation.offset} &&
+      if (event.because_of && offset && event.offsets == std::vector{*offset} &&
           shares_subject(event))
         followed_.insert(*event.because_of);
     }
@@ -75,15 +82,13 @@ class ChainMaker {
 
     std::vector<reports::Cause> chain;
     for (const std::size_t index : chosen_) chain.push_back(cause_of(links_[index]));
+    add_files(chain);
     for (const LossStep& loss : violation_.losses) add_loss(loss, chain);
-    if (violation_.root) {
-      const reports::Cause root = cause_of({*violation_.root});
-      chain.insert(std::ranges::upper_bound(chain, root.at, {}, &reports::Cause::at), root);
-    }
+    if (violation_.root) insert(cause_of({*violation_.root}), chain);
     chain.push_back({reports::Cause::Kind::violation,
                      violation_.at - Time{},
                      {},
-                     first_name(violation_.subjects),
+                     violation_.subject.of.plain_name(),
                      violation_.text,
                      violation_.rule});
     return chain;
@@ -98,8 +103,21 @@ class ChainMaker {
     std::vector<std::string> nodes{};  // All nodes that had the same event at that instant.
   };
 
-  static std::string first_name(const std::vector<Subject>& subjects) {
-    return subjects.empty() ? "" : subjects[0].plain_name();
+  // Returns the name of what the event has affected. A fault's first subject is the fault itself.
+  static std::string affected_name(const RunEvent& event) {
+    const auto affected = std::ranges::find_if(event.subjects, [](const Subject& subject) {
+      return !subject.overlaps(fault_subject({})) && !subject.overlaps(action_subject());
+    });
+    return affected == event.subjects.end() ? "" : affected->plain_name();
+  }
+  static std::vector<reports::Cause>::iterator insert(const reports::Cause& cause,
+                                                      std::vector<reports::Cause>& chain) {
+    return chain.insert(std::ranges::upper_bound(chain, cause.at, {}, &reports::Cause::at), cause);
+  }
+  static bool is_action(const RunEvent& event) { return event.is_about(action_subject()); }
+  bool is_needed(const RunEvent& event) const {
+    return std::ranges::any_of(needed_,
+                               [&](const Subject& fault) { return event.is_about(fault); });
   }
   static bool is_message(const RunEvent& event) {
     return event.role == Role::late_request || event.role == Role::lost_response;
@@ -124,11 +142,19 @@ class ChainMaker {
     });
   }
 
+  bool is_in_witness(const RunEvent& event) const {
+    return std::ranges::any_of(violation_.witness, [&](const RunEvent& own) {
+      return own.at == event.at && own.kind == event.kind && own.node == event.node &&
+             own.subjects == event.subjects;
+    });
+  }
+
   bool is_of_interest(const RunEvent& event) const {
     if (event.role == Role::step || (event.role == Role::stall && is_safety_violation_))
       return false;
     if (event.role == Role::fault || is_message(event) || event.subjects.empty()) return true;
-    if (violation_.interests.empty()) return violation_.subjects.empty() || shares_subject(event);
+    if (violation_.interests.empty())
+      return violation_.subjects.empty() || shares_subject(event) || event.role == Role::lost_file;
     return std::ranges::any_of(violation_.interests, [&](const Interest& interest) {
       return (event.weight >= interest.least || event.role == Role::circumstance) &&
              event.is_about(interest.subject);
@@ -136,19 +162,30 @@ class ChainMaker {
   }
 
   void gather(std::span<const RunEvent> events) {
-    std::map<std::pair<Time, std::string>, std::string> circumstances;
+    std::map<std::pair<Time, std::string>, const RunEvent*> circumstances;
     for (const RunEvent& event : events) {
       if (event.weight == Weight::detail || event.at < Time{} || event.at > violation_.at) continue;
+      if (is_in_witness(event)) continue;
       const bool on_trail = is_on_trail(event);
       if (!on_trail && !is_of_interest(event)) continue;
+      if (!on_trail && event.at > violation_.complete_at.value_or(no_deadline) && !is_needed(event))
+        continue;
+      if (event.role == Role::lost_file) {
+        files_.push_back(&event);
+        continue;
+      }
       if (event.role == Role::circumstance) {
-        circumstances.try_emplace({event.at, event.node}, event.text);
+        circumstances.try_emplace({event.at, event.node}, &event);
         continue;
       }
 
       Link link{event, on_trail};
-      if (event.role == Role::fault)
-        link.event.text += std::exchange(circumstances[{event.at, event.node}], {});
+      if (event.role == Role::fault) {
+        if (const auto known = circumstances.extract({event.at, event.node})) {
+          link.event.text += known.mapped()->text;
+          link.event.subjects.append_range(known.mapped()->subjects);
+        }
+      }
       // Several nodes that do the same at one instant share a line.
       if (links_.empty() || links_.back().event.at != event.at ||
           links_.back().event.text != link.event.text)
@@ -260,14 +297,35 @@ class ChainMaker {
     take_first(ranked, chosen_.size() + most_messages);
   }
 
+  // Actions have their own limit, so that no number of faults can displace one.
   void choose_faults() {
-    std::set<std::pair<Duration, std::size_t>> ranked;
+    std::set<std::pair<Duration, std::size_t>> faults;
+    std::set<std::pair<Duration, std::size_t>> actions;
+    const std::size_t others = chosen_.size();
     for (std::size_t index = 0; index < links_.size(); ++index) {
-      if (links_[index].event.role == Role::fault)
-        ranked.emplace(distance(links_[index].event), index);
+      const RunEvent& event = links_[index].event;
+      if (event.role != Role::fault) continue;
+      if (is_needed(event)) chosen_.insert(index);
+      (is_action(event) ? actions : faults).emplace(distance(event), index);
     }
     const bool is_of_program = !violation_.groups.empty();
-    take_first(ranked, chosen_.size() + (is_of_program ? most_faults_of_program : most_faults));
+    take_first(faults, others + (is_of_program ? most_faults_of_program : most_faults));
+    take_first(actions, chosen_.size() + most_actions);
+  }
+
+  // Adds what the chosen power losses have done to files, nearest to the pivot first.
+  void add_files(std::vector<reports::Cause>& chain) const {
+    std::vector<const RunEvent*> files = files_;
+    std::erase_if(files, [&](const RunEvent* file) {
+      return std::ranges::none_of(chosen_, [&](std::size_t index) {
+        const Link& fault = links_[index];
+        return fault.event.role == Role::fault && fault.event.at == file->at &&
+               std::ranges::contains(fault.nodes, file->node);
+      });
+    });
+    stable_sort_by(files, [&](const RunEvent* file) { return distance(*file); });
+    for (const RunEvent* file : files | std::views::take(most_files))
+      insert(cause_of({*file, false, {file->node}}), chain)->is_needed = file == files.front();
   }
 
   template <class Rank>
@@ -285,14 +343,13 @@ class ChainMaker {
     auto shown = std::ranges::find_if(chain, [&](const reports::Cause& one) {
       return one.at == cause.at && one.id == cause.id && one.subject == cause.subject;
     });
-    if (shown == chain.end())
-      shown =
-          chain.insert(std::ranges::upper_bound(chain, cause.at, {}, &reports::Cause::at), cause);
+    if (shown == chain.end()) shown = insert(cause, chain);
+    shown->is_needed = shown->is_needed || loss.has_subject;
     shown->records_lost += loss.records;
     shown->lost_since = loss.since - Time{};
   }
 
-  static reports::Cause cause_of(const Link& link) {
+  reports::Cause cause_of(const Link& link) const {
     const auto& [event, on_trail, nodes] = link;
     const bool is_fault = event.role == Role::fault;
     const char* each_of = nodes.size() > 1 ? "each of " : "";
@@ -300,18 +357,21 @@ class ChainMaker {
     return {.kind = is_fault ? reports::Cause::Kind::fault : reports::Cause::Kind::reaction,
             .at = event.at - Time{},
             .node = nodes.size() == 1 ? event.node : "",
-            .subject = is_fault ? "" : first_name(event.subjects),
+            .subject = affected_name(event),
             .text = who + event.text,
             .id = event.kind,
-            .is_damage = event.weight == Weight::alarming};
+            .is_damage = event.weight == Weight::alarming,
+            .is_needed = is_action(event) || is_needed(event)};
   }
 
   // These members never change.
   const Violation& violation_;
+  const std::span<const Subject> needed_;
   bool is_safety_violation_ = false;
   // The offset of the violation, and the offsets of the items that superseded its item.
   std::set<std::int64_t> followed_;
-  std::vector<Link> links_;  // The events that may be chosen, in chronological order.
+  std::vector<Link> links_;             // The events that may be chosen, in chronological order.
+  std::vector<const RunEvent*> files_;  // Likewise, for the files that power losses have damaged.
   // These members change, and exist only in memory.
   Time pivot_{};
   std::set<std::size_t> chosen_;
@@ -321,8 +381,17 @@ class ChainMaker {
 
 std::vector<reports::Cause> causal_chain(std::span<const RunEvent> events,
                                          const Violation& violation,
-                                         std::optional<reports::Decision> decided) {
-  return ChainMaker(events, violation).make(decided);
+                                         std::optional<reports::Decision> decided,
+                                         std::span<const Subject> needed) {
+  return ChainMaker(events, violation, needed).make(decided);
+}
+
+// A link that several nodes share names none of them.
+bool is_in_chain(const RunEvent& event, std::span<const reports::Cause> chain) {
+  return std::ranges::any_of(chain, [&](const reports::Cause& cause) {
+    return Time(cause.at) == event.at && cause.id == event.kind &&
+           (cause.node.empty() || cause.node == event.node);
+  });
 }
 
 }  // namespace faultline::harness

@@ -130,7 +130,7 @@ void forget_needless(std::vector<RunEvent>& events, const reports::Explanation& 
 
 reports::Explanation explain(const Scenario& sampled, std::uint64_t seed, const RunRecord& record,
                              const Signature& signature, Duration budget,
-                             const InvestigateOptions& options) {
+                             const InvestigateOptions& options, bool is_minimal) {
   const WallClock::time_point started = WallClock::now();
   const Violation& violation = *record.violation_of(signature.rule);
   reports::Explanation explanation;
@@ -139,7 +139,11 @@ reports::Explanation explain(const Scenario& sampled, std::uint64_t seed, const 
   explanation.groups = violation.groups;
   if (!violation.groups.empty()) explanation.history = violation.groups.front().history;
   explanation.sequences = violation.sequences;
-  explanation.chain = causal_chain(record.events, violation);
+  std::vector<Subject> needed;
+  for (const FaultSpec& fault : sampled.faults) {
+    if (is_minimal) needed.push_back(fault_subject(fault.id));
+  }
+  explanation.chain = causal_chain(record.events, violation, {}, needed);
   if (budget <= Duration{}) return explanation;
 
   Experiments experiments(signature, seed, options);
@@ -158,7 +162,12 @@ reports::Explanation explain(const Scenario& sampled, std::uint64_t seed, const 
 
   std::vector<RunEvent> events = record.events;
   if (experiments.complete()) forget_needless(events, explanation);
-  explanation.chain = causal_chain(events, violation, explanation.decided);
+  for (const reports::PartExperiment& part : explanation.parts) {
+    using enum reports::PartExperiment::Need;
+    if (!part.fault_id.empty() && (part.need == necessary || part.need == either))
+      needed.push_back(fault_subject(part.fault_id));
+  }
+  explanation.chain = causal_chain(events, violation, explanation.decided, needed);
   explanation.runs = experiments.runs();
   explanation.complete = experiments.complete();
   return explanation;

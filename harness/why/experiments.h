@@ -12,10 +12,11 @@
 namespace faultline::harness {
 
 /// Runs experiments for up to `budget`, and uses their results to choose the causal chain.
+/// `is_minimal` says that shrinking has found that the failure needs every fault.
 /// Requires: `record` comes from running `sampled` with `seed`, and `signature` belongs to that
 /// record.
 reports::Explanation explain(const Scenario& sampled, std::uint64_t seed, const RunRecord& record,
                              const Signature& signature, Duration budget,
-                             const InvestigateOptions& options);
+                             const InvestigateOptions& options, bool is_minimal = false);
 
 }  // namespace faultline::harness

@@ -9,6 +9,7 @@
 #include "harness/faults/words.h"
 #include "harness/report/artifact.h"
 #include "harness/scenario/sampling.h"
+#include "harness/shrink/needs.h"
 #include "harness/why/experiments.h"
 #include "harness/why/explainer.h"
 #include "reports/html/assets.h"
@@ -56,13 +57,35 @@ Result<Shrunk> shrink_failure(const Failure& found, const InvestigateOptions& op
   return shrink(strict, found.seed, search);
 }
 
+// Shrinking also rounds times and changes the seed, which removes nothing.
+bool has_removed_anything(const Failure& found, const Shrunk& shrunk) {
+  const Scenario before = sample(found.scenario, found.seed).scenario;
+  return shrunk.scenario.faults.size() < shrunk.faults_before ||
+         shrunk.needs.size() < needs_of(before).size() ||
+         shrunk.scenario.duration < before.duration;
+}
+
+std::string shrunk_origin(const Failure& found, const Shrunk& shrunk) {
+  const std::string source = fmt::format("seed {} of {}", found.seed, found.scenario.name);
+  if (!has_removed_anything(found, shrunk))
+    return fmt::format("From {}{}.", source, shrunk.minimal ? ", which needs all its parts" : "");
+  const std::size_t left = shrunk.scenario.faults.size();
+  return fmt::format("Shrunk from {}{}{}.", source,
+                     left < shrunk.faults_before
+                         ? fmt::format(": {} of {} faults are left", left, shrunk.faults_before)
+                         : "",
+                     shrunk.minimal ? "" : "; `faultline shrink` may remove more");
+}
+
+// A search that had little time, and has neither removed nor proved anything, is of no use. Only a
+// search can show that a seed is not deterministic.
+bool is_worth_showing(const Failure& found, const Shrunk& shrunk, Extent extent) {
+  return extent == Extent::to_the_end || shrunk.minimal ||
+         shrunk.rule == failure::not_deterministic || has_removed_anything(found, shrunk);
+}
+
 Failure after_shrinking(const Failure& found, const Shrunk& shrunk) {
-  const std::string left = fmt::format(": {} of {} faults are left", shrunk.scenario.faults.size(),
-                                       shrunk.faults_before);
-  const std::string origin =
-      fmt::format("Shrunk from seed {} of {}{}{}.", found.seed, found.scenario.name,
-                  shrunk.faults_before == 0 ? "" : left,
-                  shrunk.minimal ? "" : "; `faultline shrink` may remove more");
+  const std::string origin = shrunk_origin(found, shrunk);
   return {.scenario = shrunk.scenario,
           .seed = shrunk.seed,
           .rule = shrunk.rule,
@@ -81,8 +104,9 @@ struct Recorded {
   Result<Signature> signature;
 };
 
-// Records the failing run. If nothing fails, records it again with data loss forbidden. Both runs
-// have the same events, and differ only in what counts as a failure.
+// Records the failing run. If nothing fails, a loss that the run tolerates takes the place of the
+// failure, and the scenario then forbids data loss. That changes no event. So the run is made again
+// only if the scenario had switched off the check that finds the loss.
 Result<Recorded> record_failure(const Failure& failure, const RunRecord* known) {
   const auto record_of = [&](const Scenario& scenario, const RunRecord* given) -> Result<Recorded> {
     Scenario sampled = sample(scenario, failure.seed).scenario;
@@ -94,6 +118,12 @@ Result<Recorded> record_failure(const Failure& failure, const RunRecord* known) 
   const Scenario strict = forbidding_loss(failure.scenario);
   const RunOutcome& outcome = recorded.record.outcome;
   if (recorded.signature || !outcome.crash.empty() || strict == failure.scenario) return recorded;
+  for (const Violation& loss : recorded.record.violations) {
+    if (!outcome.failed.empty() || !(failure.rule.empty() || failure.rule == loss.rule)) continue;
+    recorded.sampled = sample(strict, failure.seed).scenario;
+    recorded.signature = Signature{loss.rule, outcome};
+    return recorded;
+  }
   if (known != nullptr && !outcome.impact.any()) return recorded;
   return record_of(strict, nullptr);
 }
@@ -120,7 +150,8 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
     const Result<Shrunk> shrunk = shrink_failure(failure, options);
     if (!shrunk && options.shrinking == Extent::to_the_end) return shrunk.error();
     if (!shrunk && options.must_fail && shrunk.error() != Errc::cancelled) return shrunk.error();
-    if (shrunk) failure = after_shrinking(failure, *shrunk);
+    if (shrunk && is_worth_showing(failure, *shrunk, options.shrinking))
+      failure = after_shrinking(failure, *shrunk);
     if (options.shrinking == Extent::within_budget)
       budget = shrunk ? budget - (std::chrono::steady_clock::now() - started) : 0s;
   }
@@ -153,7 +184,7 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
   if (!explained && !recorded.signature && options.must_fail) return recorded.signature.error();
   if (!explained && recorded.signature) {
     explanation = explain(recorded.sampled, failure.seed, recorded.record, *recorded.signature,
-                          budget, options);
+                          budget, options, failure.shrunk && failure.shrunk->minimal);
     failure.rule = explanation.rule;
     options.on_chain(failure);
     const auto& leads = recorded.record.violation_of(failure.rule)->leads;
@@ -166,8 +197,10 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
 
   const bool improves_report = explanation.complete && failure.build == reports::assets::build;
   failure.written_to = options.out.empty() && improves_report ? failure.folder : options.out;
-  if (!failure.written_to.empty())
-    TRY(write_artifact(failure.written_to, failure, recorded.record));
+  if (failure.written_to.empty()) return failure;
+  const std::optional<std::uint64_t> drawn_hash =
+      TRY(write_artifact(failure.written_to, failure, recorded.record));
+  if (known != nullptr && drawn_hash) failure.recorded_hash = drawn_hash;
   return failure;
 }
 

@@ -29,6 +29,24 @@ RunEvent fault_event(const FaultSpec& fault, const std::string& node, Duration t
           .role = RunEvent::Role::fault};
 }
 
+std::string file_loss_text(const sim::FileLoss& loss) {
+  const auto bytes = [](std::uint64_t count) {
+    return counted(static_cast<std::int64_t>(count), "byte");
+  };
+  switch (loss.kind) {
+    case sim::FileLoss::Kind::name:
+      return fmt::format("lost the file {} ({}), whose name was not synced", loss.path,
+                         bytes(loss.bytes_before));
+    case sim::FileLoss::Kind::renewal:
+      return fmt::format("got an old file {} back, whose removal was not synced", loss.path);
+    case sim::FileLoss::Kind::end:
+      return fmt::format("lost the unsynced end of the file {}: {} of {}", loss.path,
+                         loss.bytes_before - loss.bytes_after, bytes(loss.bytes_before));
+    case sim::FileLoss::Kind::writes: break;
+  }
+  return "lost unsynced writes to the file " + loss.path;
+}
+
 RunEvent abandoned_event(const reports::Message& message, bool is_request) {
   const reports::Content& content = message.content;
   const std::string& client = is_request ? message.from : message.to;
@@ -73,6 +91,7 @@ std::vector<Violation> violations_of(const RunResult& result,
 
 // A lost response is reported some time after it was sent.
 void insert_by_time(std::vector<RunEvent>& events, RunEvent event) {
+  if (events.empty() || events.back().at <= event.at) return events.push_back(std::move(event));
   const auto position = std::ranges::upper_bound(events, event.at, {}, &RunEvent::at);
   events.insert(position, std::move(event));
 }
@@ -123,6 +142,15 @@ RecordedRun record_in_this_process(const Scenario& scenario, std::uint64_t seed,
   options.on_built = [&](sim::World& built, const auto&) {
     world = &built;
     capture.emplace(built, reports::CaptureOptions{decoder, Time{}, keeps_message, on_abandoned});
+    built.tap().on_file_loss = [&](sim::NodeId node, const sim::FileLoss& loss) {
+      EventLog(*world, listener)
+          .add({.kind = "disk.lost_file",
+                .node = world->name_of(node),
+                .text = file_loss_text(loss),
+                .subjects = {file_subject(loss.path)},
+                .weight = Weight::routine,
+                .role = RunEvent::Role::lost_file});
+    };
   };
   options.on_injection = [&](const FaultSpec& fault, const std::string& node) {
     const bool is_in_episode = has_episodes(scenario);
@@ -137,10 +165,8 @@ RecordedRun record_in_this_process(const Scenario& scenario, std::uint64_t seed,
   RunResult result = run_scenario(scenario, seed, options);
   for (RunEvent& event : record.events) event.at -= record.set_up_time;
 
-  // A simulated run is made again to explain a loss that it tolerates. A real one cannot be.
-  const bool explains_loss = scenario.real && result.findings.empty();
   record.violations = violations_of(
-      result, explains_loss ? result.tolerated_losses() : result.findings, record.events);
+      result, result.findings.empty() ? result.tolerated_losses() : result.findings, record.events);
   record.outcome = outcome_of(result);
   record.simulated = result.simulated;
   record.trace_events = result.events;
@@ -150,6 +176,11 @@ RecordedRun record_in_this_process(const Scenario& scenario, std::uint64_t seed,
 const Violation* RunRecord::violation_of(std::string_view rule) const {
   const auto found = std::ranges::find(violations, rule, &Violation::rule);
   return found == violations.end() ? nullptr : &*found;
+}
+
+reports::ReportSubject RunRecord::subject_of(std::string_view rule) const {
+  const Violation* violation = violation_of(rule);
+  return violation == nullptr ? reports::ReportSubject() : violation->subject;
 }
 
 Result<RunRecord> record_run(const Scenario& sampled, std::uint64_t seed) {

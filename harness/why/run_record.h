@@ -17,7 +17,8 @@ namespace faultline::harness {
 /// Times count from the end of the set-up, as those of the scenario do.
 struct RunRecord {
   std::vector<RunEvent> events;  // The events, in chronological order.
-  /// The first violation of each rule in `outcome`. Causes come before their consequences.
+  /// The first violation of each rule in `outcome`, or else of each loss that the run tolerates.
+  /// Causes come before their consequences.
   std::vector<Violation> violations;
   RunOutcome outcome;
   Duration set_up_time{};
@@ -27,6 +28,8 @@ struct RunRecord {
 
   /// Returns the first violation of `rule`, or nullptr if there is none.
   const Violation* violation_of(std::string_view rule) const;
+  /// Returns what a report on `rule` is about. It is empty if that rule is not violated.
+  reports::ReportSubject subject_of(std::string_view rule) const;
 };
 
 /// Returns the subject that identifies the events of the fault `id`.

@@ -31,8 +31,15 @@ Violation plain_violation(const checkers::Finding& finding, const checkers::Name
   std::vector<Subject> subjects = finding.also_about;
   if (!finding.subject.empty()) subjects.insert(subjects.begin(), finding.subject);
   const auto [from, at] = std::ranges::minmax(times);
-  return {finding.anomaly,         std::move(subjects), to_text(finding.sentence, names), from, at,
-          std::move(witness_times)};
+  const reports::ReportSubject subject{subjects.empty() ? Subject() : subjects.front(),
+                                       finding.record};
+  return {.rule = finding.anomaly,
+          .subjects = std::move(subjects),
+          .text = to_text(finding.sentence, names),
+          .from = from,
+          .at = at,
+          .witness_times = std::move(witness_times),
+          .subject = subject};
 }
 
 void find_root(Violation& violation, std::span<const Violation> earlier) {
@@ -44,7 +51,10 @@ void find_root(Violation& violation, std::span<const Violation> earlier) {
     const bool elsewhere = !violation.subjects.empty() && !root.subjects.empty() &&
                            !event.is_about(violation.subjects.front());
     if (elsewhere || root.at > violation.at || root.at < Time{}) continue;
-    if (violation.subjects.empty()) violation.subjects = root.subjects;
+    if (violation.subjects.empty() && !root.subjects.empty()) {
+      violation.subjects = root.subjects;
+      violation.subject = root.subject;
+    }
     violation.root = std::move(event);
     return;
   }

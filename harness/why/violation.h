@@ -11,6 +11,7 @@
 #include "checkers/verdict.h"
 #include "harness/run/event_log.h"
 #include "harness/run/program_evidence.h"
+#include "reports/subject.h"
 
 namespace faultline::harness {
 
@@ -32,28 +33,33 @@ struct WitnessSpan {
 /// this subject in addition to the subjects of its content.
 inline Subject client_subject(std::string node) { return {"client", std::move(node)}; }
 
-/// An event that has lost acknowledged records.
+inline Subject file_subject(std::string path) { return {"file", std::move(path)}; }
+
+/// An event that has lost acknowledged records, or has made that inevitable.
 struct LossStep {
   RunEvent event{};
   std::uint64_t records = 0;
-  Time since{};  // When the first of them was sent.
+  Time since{};              // When the first of them was sent.
+  bool has_subject = false;  // Whether it concerns the record of the violation.
 };
 
 struct Violation {
   std::string rule{};
-  std::vector<Subject> subjects{};
+  std::vector<Subject> subjects{};  // All that the finding names.
   std::string text{};
   Time from{};                        // The time at which the witness begins.
   Time at{};                          // The time at which the violation was detected.
   std::vector<Time> witness_times{};  // The times at which the witness's operations ended.
   std::optional<RunEvent> root{};     // The first earlier violation that has the same subject.
   // The system under test may set the following fields.
-  std::string fix{};  // The usual fix, if the finding looks like a known mistake.
+  reports::ReportSubject subject{};  // The chain follows the steps of the item at its offset.
+  std::string fix{};                 // The usual fix, if the finding looks like a known mistake.
   std::vector<reports::Sequence> sequences{};
   std::vector<reports::CauseGroup> groups{};
   std::vector<CodeLeads> leads{};  // One for each group.
-  /// The offset of the affected item. The chain follows the steps of that item.
-  std::optional<std::int64_t> offset{};
+  /// When the harm was complete, if that is known. The violation may be detected much later, but
+  /// nothing in between is a cause.
+  std::optional<Time> complete_at{};
   std::vector<RunEvent> witness{};  // The client operations that the chain always includes.
   std::vector<WitnessSpan> spans{};
   /// If empty, the chain uses events about `subjects`, or all events if there are no subjects

@@ -1,1 +1,1 @@
-faultline_component(capture COLD DEPS html sim base PRIVATE_LIBS fmt::fmt)
+faultline_component(capture DEPS html sim base PRIVATE_LIBS fmt::fmt)

@@ -7,6 +7,7 @@
 #include <deque>
 #include <map>
 #include <tuple>
+#include <utility>
 
 #include "base/check.h"
 
@@ -80,25 +81,27 @@ struct Capture::State {
       pending.erase(pending.begin(), pending.begin() + static_cast<std::ptrdiff_t>(message->bytes));
       direction.decoded += message->bytes;
 
-      const Content& content = message->content;
-      if (flow.to_server) conversation.watched = options.on_abandoned && !content.routine;
-      const bool watched =
-          conversation.watched && (flow.to_server || !(content.error || content.one_way));
-      send(direction, watched,
-           {world.name_of(flow.from), world.name_of(flow.to), in_diagram(world.now()), std::nullopt,
-            std::move(message->content)});
+      if (flow.to_server) conversation.watched = options.on_abandoned && !message->content.routine;
+      send(flow, direction, conversation.watched, std::move(message->content));
       if (conversation.client_closed) lose_responses(conversation);
     }
   }
 
-  void send(Direction& direction, bool watched, Message message) {
-    InFlight sent{.end = direction.decoded};
-    if (watched) sent.watched = message;
-    if (options.keeps(message.sent)) {
-      sent.position = diagram.messages.size();
-      diagram.messages.push_back(std::move(message));
+  void send(const sim::Flow& flow, Direction& direction, bool is_watched, Content content) {
+    const Time now = in_diagram(world.now());
+    const bool is_kept = options.keeps(now);
+    if (!is_kept && !is_watched) return;
+
+    Message message{world.name_of(flow.from), world.name_of(flow.to), now, std::nullopt,
+                    std::move(content)};
+    InFlight& sent = direction.in_flight.emplace_back(InFlight{.end = direction.decoded});
+    if (!is_kept) {
+      sent.watched = std::move(message);
+      return;
     }
-    if (sent.position || sent.watched) direction.in_flight.push_back(std::move(sent));
+    if (is_watched) sent.watched = message;
+    sent.position = diagram.messages.size();
+    diagram.messages.push_back(std::move(message));
   }
 
   void on_arrival(const sim::Flow& flow, std::uint64_t bytes) {
@@ -118,6 +121,7 @@ struct Capture::State {
       if (!conversation.client_closed && newest == watched->sent) continue;
       watched->arrived = in_diagram(world.now());
       conversation.watched = false;
+      complete_content(watched->content);
       options.on_abandoned(*watched, true);
     }
   }
@@ -131,8 +135,10 @@ struct Capture::State {
 
   void lose_responses(Conversation& conversation) const {
     for (InFlight& response : conversation.directions[1].in_flight) {
-      if (const std::optional<Message> lost = std::exchange(response.watched, std::nullopt))
-        options.on_abandoned(*lost, false);
+      std::optional<Message> lost = std::exchange(response.watched, std::nullopt);
+      if (!lost) continue;
+      complete_content(lost->content);
+      if (!lost->content.error && !lost->content.one_way) options.on_abandoned(*lost, false);
     }
   }
 
@@ -202,6 +208,9 @@ Capture::Capture(sim::World& world, CaptureOptions options)
 Diagram Capture::take() {
   state_->lasting.clear();
   state_->conversations.clear();
+  if (!state_->options.leaves_deferred) {
+    for (Message& message : state_->diagram.messages) complete_content(message.content);
+  }
   return std::exchange(state_->diagram, {});
 }
 

@@ -45,6 +45,8 @@ struct CaptureOptions {
   /// of its kind. A response is abandoned if the client closes the connection before it arrives.
   /// Routine requests, their responses, and errors are excluded.
   std::function<void(const Message& message, bool is_request)> on_abandoned{};
+  /// If true, take() leaves `Content::deferred` to its caller, who keeps the decoder's data alive.
+  bool leaves_deferred = false;
 };
 
 class Capture {

@@ -55,6 +55,10 @@ std::string gist_of(const checkers::LogHistory& history, std::uint32_t index,
 
 }  // namespace
 
+void complete_content(Content& content) {
+  if (content.deferred) content = std::exchange(content.deferred, nullptr)();
+}
+
 std::vector<Operation> operations_of(const checkers::LogHistory& history, bool has_clock) {
   std::vector<Operation> operations;
   operations.reserve(history.operations.size());
@@ -89,6 +93,10 @@ void set_operations(Diagram& diagram, std::vector<Operation> operations,
                     std::span<const std::uint32_t> witness) {
   for (const std::uint32_t index : witness.last(std::min(witness.size(), max_offending)))
     operations.at(index).offending = true;
+  if (witness.size() > max_offending)
+    diagram.omitted.push_back(
+        fmt::format("Only the last {} of the {} operations that show the violation are marked.",
+                    max_offending, witness.size()));
 
   std::set<std::string> known;
   for (const Lane& lane : diagram.lanes) known.insert(lane.name);

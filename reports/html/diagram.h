@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -18,6 +19,7 @@
 #include "reports/explanation.h"
 #include "reports/html/coordination.h"
 #include "reports/html/details/record_trails.h"
+#include "reports/subject.h"
 
 namespace faultline::reports {
 
@@ -39,7 +41,13 @@ struct Content {
   bool error = false;
   /// A one-way message is never a response, whichever end of the connection sends it.
   bool one_way = false;
+  /// A decoder may leave its costly work to this function, because few messages are ever shown. It
+  /// then sets only `kind`, and for a request `routine`. No message of a finished diagram has it.
+  std::function<Content()> deferred{};
 };
+
+/// Does what the decoder has deferred.
+void complete_content(Content& content);
 
 struct Message {
   std::string from;
@@ -158,7 +166,7 @@ struct Diagram {
   Time end{};
   /// If false, the order of events replaces time: event N happens at N seconds.
   bool has_clock = true;
-  std::string subject{};  // The subject of the finding.
+  std::string subject{};  // The messages and operations about this one are shown first.
   std::vector<Lane> lanes{};
   std::vector<Message> messages{};
   /// Messages were recorded only within this distance of an instant in `recorded_around`.
@@ -184,6 +192,10 @@ struct Diagram {
   std::string subjects_title = "Subjects";
   std::string counted = "operations";  // The unit of Operation::records.
   RecordTrails records{};
+  ReportSubject about{};
+  /// A sentence for each thing that the run had and this diagram lacks. diagram_json() adds those
+  /// for what does not fit into the page.
+  std::vector<std::string> omitted{};
 };
 
 /// Returns a history's operations in their original order. Without a clock, event numbers serve as

@@ -1,12 +1,17 @@
 #include "reports/html/diagram_json.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <functional>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <ranges>
 #include <set>
+#include <utility>
 
+#include "reports/explanation_text.h"
 #include "reports/html/details/long_texts.h"
 #include "reports/html/markup.h"
 #include "reports/html/plots.h"
@@ -22,9 +27,12 @@ using Json = nlohmann::ordered_json;
 
 constexpr std::size_t message_budget = 1'600'000;  // The budgets are in bytes.
 constexpr std::size_t operation_budget = 500'000;
-constexpr std::size_t list_budget = 200'000;  // The budget of each other list.
+constexpr std::size_t leaders_budget = 600'000;  // For the leaders of all logs of the player.
+constexpr std::size_t list_budget = 200'000;     // The budget of each other list.
 constexpr std::size_t max_text_bytes = 1500;
 constexpr std::size_t max_idle_lanes = 300;
+constexpr std::size_t max_played_logs = 2000;
+constexpr std::size_t least_message_bytes = 120;  // The JSON of a message without its texts.
 // The player's first log gets this many states of replicas, and the other logs share as many.
 constexpr std::size_t played_states = 3000;
 constexpr std::size_t played_epochs = 6;  // The newest epochs of each state.
@@ -79,7 +87,7 @@ class DiagramWriter {
     }
   }
 
-  Json write() const {
+  Json write() && {
     Json json{{"begin", in_seconds(diagram_.begin)},
               {"end", in_seconds(diagram_.end)},
               {"hasClock", diagram_.has_clock},
@@ -90,50 +98,133 @@ class DiagramWriter {
     for (const Time at : detailed_) json["detailed"].push_back(in_seconds(at));
     for (const Time at : instants_) json["instants"].push_back(in_seconds(at));
 
-    json["messages"] = list(diagram_.messages, message_budget);
-    json["messages"]["reach"] =
-        std::min(json["messages"]["reach"].get<double>(), in_seconds(diagram_.message_reach));
-    json["messages"]["until"] = in_seconds(std::min(diagram_.messages_until, diagram_.end));
-    add_long_texts(json["messages"], diagram_.messages, detailed_, max_text_bytes);
-    json["operations"] = list(diagram_.operations, operation_budget);
-    json["marks"] = list(diagram_.marks, list_budget);
-    json["faults"] = list(diagram_.faults, list_budget);
-    json["lifetimes"] = list(diagram_.lifetimes, list_budget);
+    json["about"] = of(diagram_.about);
+    json["messages"] = messages();
+    json["operations"] = list(diagram_.operations, operation_budget, "operations of clients");
+    json["marks"] = list(diagram_.marks, list_budget, "marks on the lanes");
+    json["faults"] = list(diagram_.faults, list_budget, "marks of faults");
+    json["lifetimes"] = list(diagram_.lifetimes, list_budget, "lifetimes");
     json["lanes"] = lanes(json["operations"]["items"]);
 
     const LogTimeline& log = diagram_.log;
-    json["log"] = {{"name", log.name},
-                   {"quorum", log.quorum},
-                   {"offsets", log.offsets},
-                   {"leaders", list(log.leaders, list_budget)},
-                   {"snapshots", list(snapshots_of(log, instants_), list_budget)}};
-    json["logs"] = Json::array();
-    for (const LogTimeline& played : diagram_.logs) {
-      const std::size_t share = json["logs"].empty() ? 1 : diagram_.logs.size() - 1;
-      json["logs"].push_back(of(played, share));
-    }
-    json["group"] = {{"name", shortened(diagram_.group.name, max_text_bytes)},
-                     {"owners", list(diagram_.group.owners, list_budget)},
-                     {"offsets", list(diagram_.group.offsets, list_budget)}};
+    json["log"] = {
+        {"name", log.name},
+        {"quorum", log.quorum},
+        {"offsets", log.offsets},
+        {"leaders", list(log.leaders, list_budget, "leaders in the plot")},
+        {"snapshots", list(snapshots_of(log, instants_), list_budget, "pictures of the replicas")}};
+    json["logs"] = played_logs();
+    json["group"] = {
+        {"name", shortened(diagram_.group.name, max_text_bytes)},
+        {"owners", list(diagram_.group.owners, list_budget, "assignments of the group")},
+        {"offsets", list(diagram_.group.offsets, list_budget, "committed offsets")}};
     json["transactions"] = of(diagram_.transactions);
 
     for (const checkers::CycleNode& node : diagram_.cycle) json["cycle"].push_back(of(node));
     for (const Plot& plot : client_plots(diagram_, detailed_)) json["plots"].push_back(of(plot));
     for (const Plot& plot : diagram_.plots) json["plots"].push_back(of(plot));
+    json["omitted"] = omitted_;
     return json;
   }
 
  private:
   template <class Item>
-  Json list(const std::vector<Item>& items, std::size_t budget) const {
+  Json nearest_of(const std::vector<Item>& items, std::size_t budget) const {
     std::vector<Duration> distances;
     for (const Item& item : items) distances.push_back(distance(item));
     return nearest(distances, [&](std::size_t index) { return of(items[index]); }, budget);
   }
 
+  void note_kept(std::size_t kept, std::size_t all, std::string_view what) {
+    if (kept < all)
+      omitted_.push_back(
+          fmt::format("The page leaves out {} of the {} {}.", all - kept, all, what));
+  }
+
+  template <class Item>
+  Json list(const std::vector<Item>& items, std::size_t budget, std::string_view what) {
+    Json json = nearest_of(items, budget);
+    note_kept(json["items"].size(), items.size(), what);
+    return json;
+  }
+
+  // The number of all messages is not known, because a long run records only some.
+  Json messages() {
+    Json json = nearest_of(diagram_.messages, message_budget);
+    const double reach = std::min(json["reach"].get<double>(), in_seconds(diagram_.message_reach));
+    json["reach"] = reach;
+    json["until"] = in_seconds(std::min(diagram_.messages_until, diagram_.end));
+    add_long_texts(json, diagram_.messages, detailed_, max_text_bytes);
+    if (reach < in_seconds(Duration::max()))
+      omitted_.push_back(
+          fmt::format("The page has only the {} messages that are within {:.3g} s of a step or a "
+                      "fault near one.",
+                      json["items"].size(), reach));
+    if (diagram_.messages_until < diagram_.end)
+      omitted_.push_back(fmt::format("No message after {} was recorded.",
+                                     instant_text(diagram_.messages_until.time_since_epoch())));
+    return json;
+  }
+
+  // All logs share one budget for their leaders. A change of the ISR gets only what the changes of
+  // leaders leave of it, so that the player knows who leads as long as that is possible.
+  void add_played_leaders(std::span<const LogTimeline> logs, Json& played) {
+    std::vector<std::pair<std::size_t, const Leadership*>> all;
+    std::vector<Duration> distances;
+    const Duration whole_run = diagram_.end - diagram_.begin;
+    for (std::size_t log = 0; log < logs.size(); ++log) {
+      const Leadership* before = nullptr;
+      for (const Leadership& it : logs[log].leaders) {
+        const bool is_election =
+            before == nullptr || before->leader != it.leader || before->epoch != it.epoch;
+        all.emplace_back(log, &it);
+        distances.push_back(before == nullptr ? -1ns
+                                              : distance(it) + (is_election ? 0ns : 2 * whole_run));
+        before = &it;
+      }
+    }
+
+    const auto item = [&](std::size_t index) {
+      return Json::array({all[index].first, of(*all[index].second)});
+    };
+    Json kept = nearest(distances, item, leaders_budget);
+    for (Json& pair : kept["items"])
+      played[pair[0].get<std::size_t>()]["leaders"]["items"].push_back(std::move(pair[1]));
+    const bool has_all_elections = kept["reach"].get<double>() >= in_seconds(2 * whole_run);
+    note_kept(kept["items"].size(), all.size(),
+              has_all_elections ? "decisions about logs, but none that changes a leader"
+                                : "decisions about logs, so the player may show a former leader");
+  }
+
+  // The first log gets as many states as all the others together.
+  Json played_logs() {
+    const auto logs =
+        std::span(diagram_.logs).first(std::min(diagram_.logs.size(), max_played_logs));
+    note_kept(logs.size(), diagram_.logs.size(), "logs");
+    const auto others = static_cast<std::size_t>(std::ranges::count_if(
+        logs | std::views::drop(1), [](const LogTimeline& log) { return !log.states.empty(); }));
+
+    Json played = Json::array();
+    std::size_t kept = 0;
+    std::size_t all = 0;
+    for (const LogTimeline& log : logs) {
+      const std::size_t share = played.empty() ? 1 : std::max<std::size_t>(others, 1);
+      const std::vector<KeptState> states = thinned_states(log, instants_, played_states / share);
+      kept += states.size();
+      all += log.states.size();
+      played.push_back({{"name", log.name},
+                        {"quorum", log.quorum},
+                        {"leaders", nearest({}, {}, 0)},
+                        {"replicas", of(states)}});
+    }
+    note_kept(kept, all, "states of replicas");
+    add_played_leaders(logs, played);
+    return played;
+  }
+
   // Limits the lanes without a displayed operation, because a history may have a separate process
   // for each operation.
-  Json lanes(const Json& operations) const {
+  Json lanes(const Json& operations) {
     std::set<std::string> busy;
     for (const Json& operation : operations) busy.insert(operation["lane"].get<std::string>());
     Json json = Json::array();
@@ -143,16 +234,18 @@ class DiagramWriter {
       if (lane.switches.size() <= played_switches) {
         for (const Time at : lane.switches) switches.push_back(in_seconds(at));
       }
+      note_kept(switches.size(), lane.switches.size(), "starts and ends of " + lane.name);
       json.push_back({{"name", lane.name},
                       {"client", lane.client},
                       {"observer", lane.observer},
                       {"switches", switches}});
     }
+    note_kept(json.size(), diagram_.lanes.size(), "lanes");
     return json;
   }
 
-  // An item's distance is its priority in list(): nearer items are kept first. Offending items get
-  // -1ns, so they precede all others.
+  // An item's distance is its priority in nearest_of(): nearer items are kept first. Offending
+  // items get -1ns, so they precede all others.
   Duration distance(const Message& it) const {
     return distance_to(detailed_, it.sent, it.arrived.value_or(it.sent));
   }
@@ -177,6 +270,14 @@ class DiagramWriter {
     const bool milestone = it.kind == Mark::Kind::phase ||
                            (it.kind != Mark::Kind::event && it.subject == diagram_.log.name);
     return distance_to(detailed_, it.at, it.at) / (milestone ? 1000 : 1);
+  }
+
+  static Json of(const ReportSubject& it) {
+    Json json{{"kind", it.of.kind},
+              {"name", shortened(it.of.plain_name(), max_text_bytes)},
+              {"group", shortened(it.group, max_text_bytes)}};
+    if (it.offset) json["offset"] = *it.offset;
+    return json;
   }
 
   Json of(const Message& it) const {
@@ -239,9 +340,9 @@ class DiagramWriter {
 
   // A state is an array, because there are thousands: at, until, role, start, end, durable,
   // watermark, and then the number and the start of each epoch.
-  Json of(const LogTimeline& it, std::size_t share) const {
+  Json of(const std::vector<KeptState>& states) const {
     Json replicas = Json::object();
-    for (const auto& [state, until] : thinned_states(it, instants_, played_states / share)) {
+    for (const auto& [state, until] : states) {
       Json row{in_seconds(state->at),
                in_seconds(std::min(until, diagram_.end + 1s)),
                roles.at(static_cast<std::size_t>(state->role)),
@@ -254,10 +355,7 @@ class DiagramWriter {
         row.insert(row.end(), {epoch.epoch, epoch.start});
       replicas[state->node].push_back(std::move(row));
     }
-    return {{"name", it.name},
-            {"quorum", it.quorum},
-            {"leaders", list(it.leaders, list_budget / share)},
-            {"replicas", replicas}};
+    return replicas;
   }
 
   static Json of(const Snapshot& it) {
@@ -310,7 +408,7 @@ class DiagramWriter {
 
   // Returns the batches around the finding's offset and around its marker, and the leader's offsets
   // at each instant.
-  Json of(const TransactionTimeline& it) const {
+  Json of(const TransactionTimeline& it) {
     Json json{{"partition", it.partition}, {"offset", it.offset}};
     json["batches"] = json["leader"] = json["reads"] = Json::array();
 
@@ -328,6 +426,7 @@ class DiagramWriter {
       if (const std::optional<std::size_t> marker = marker_of(it, i))
         json["batches"].back()["marker"] = of(it.batches[*marker]);
     }
+    note_kept(json["batches"].size(), it.batches.size(), "batches of " + it.partition);
 
     for (const Time at : instants_) {
       if (const LeaderOffsets* leader = leader_at(it, at)) {
@@ -379,6 +478,7 @@ class DiagramWriter {
   const std::vector<Time> instants_;
   const std::vector<Time> detailed_;
   std::set<const Message*> responses_;  // The responses to offending operations.
+  std::vector<std::string> omitted_ = diagram_.omitted;
 };
 
 }  // namespace
@@ -391,6 +491,32 @@ std::string script_json(std::string_view json) {
   }
   result += json;
   return result;
+}
+
+void complete_nearest_messages(Diagram& diagram) {
+  std::vector<Message>& messages = diagram.messages;
+  if (std::ranges::none_of(messages, [](const Message& it) { return !!it.content.deferred; }))
+    return;
+  const auto distance = [&](const Message& it) {
+    return distance_to(diagram.recorded_around, it.sent, it.arrived.value_or(it.sent));
+  };
+  std::vector<std::pair<Duration, std::size_t>> order;
+  for (const Message& message : messages) order.emplace_back(distance(message), order.size());
+  std::ranges::sort(order);
+
+  std::size_t bytes = 0;
+  Duration reach{};
+  for (const auto& [next, index] : order) {
+    if (bytes > message_budget && next > reach) {
+      std::erase_if(messages, [&](const Message& it) { return distance(it) > reach; });
+      diagram.message_reach = std::min(diagram.message_reach, reach);
+      return;
+    }
+    reach = next;
+    Content& content = messages[index].content;
+    complete_content(content);
+    bytes += least_message_bytes + std::min(content.text.size(), max_text_bytes);
+  }
 }
 
 std::string diagram_json(const Diagram& diagram, std::span<const Cause> chain) {

@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cmath>
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "reports/explanation_text.h"
 #include "reports/html/report.h"
 #include "reports/json_text.h"
 
@@ -116,8 +118,9 @@ std::string graph_of(const Summary& summary, const PageJson& run) {
   double y = 0;
   for (std::size_t i = 0; i < steps.size(); ++i) {
     const GraphStep& step = steps[i];
-    const std::string when = run.at("hasClock").get<bool>() ? fmt::format("{:.3f} s", step.at)
-                                                            : fmt::format("event {:.0f}", step.at);
+    const auto at = std::chrono::round<Duration>(std::chrono::duration<double>(step.at));
+    const std::string when =
+        run.at("hasClock").get<bool>() ? instant_text(at) : fmt::format("event {:.0f}", step.at);
     const std::size_t lines = 4 + step.text.size() / label_columns;
     const double height = line_inches * static_cast<double>(lines) + line_inches;
     text += fmt::format("  step{} [label={}, fillcolor=\"{}\", pos=\"{:.2f},{:.2f}!\"];\n", i + 1,

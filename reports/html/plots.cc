@@ -1,8 +1,11 @@
 #include "reports/html/plots.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <limits>
 #include <map>
+#include <utility>
 
 namespace faultline::reports {
 namespace {
@@ -11,6 +14,9 @@ constexpr std::int64_t plot_steps = 150;
 // These limits apply when a step is divided into parts.
 constexpr std::int64_t max_parts = 20;
 constexpr Duration shortest_part = 200ms;
+
+// A rate has at most this many steps if they are shorter than a second, and else ten times as many.
+constexpr std::int64_t short_rate_steps_max = 300;
 
 double in_ms(Duration time) { return std::chrono::duration<double, std::milli>(time).count(); }
 
@@ -37,11 +43,6 @@ class Steps {
                                     edges_.begin() - 1);
   }
   Time end(std::size_t step) const { return edges_[step + 1]; }
-  /// Adds `count` events at time `at` to a series of per-second rates.
-  void add_rate(Plot& plot, std::size_t series, Time at, double count) const {
-    const std::size_t step = of(at);
-    plot.rows[step].values[series] += count * 1000.0 / in_ms(end(step) - edges_[step]);
-  }
   Plot filled(Plot plot, double value) const {
     for (std::size_t i = 0; i + 1 < edges_.size(); ++i)
       plot.rows.push_back({edges_[i], std::vector(plot.series.size(), value)});
@@ -53,18 +54,48 @@ class Steps {
   std::vector<Time> edges_;
 };
 
-Plot throughput(const Diagram& diagram, const Steps& steps) {
+/// A plot of events a second. All its steps have one width, because a single large poll would be a
+/// higher peak in a narrower step. Up to 50 minutes no step is wider than a second, so that no
+/// operation is drawn smaller than it was.
+class Rates {
+ public:
+  Rates(const Diagram& diagram, Plot empty) : plot_(std::move(empty)) {
+    while ((diagram.end - diagram.begin) / width_ > short_rate_steps_max * (width_ < 1s ? 1 : 10))
+      width_ *= 10;
+    const Duration begin = diagram.begin.time_since_epoch();
+    begin_ = Time(begin - (begin % width_ + width_) % width_);
+    for (std::int64_t step = 0; step <= (diagram.end - begin_) / width_; ++step)
+      plot_.rows.push_back({begin_ + width_ * step, std::vector(plot_.series.size(), 0.0)});
+    plot_.unit += " a second";
+    if (width_ < 1s) plot_.unit += fmt::format(", in steps of {} ms", width_ / 1ms);
+    if (width_ > 1s) plot_.unit += fmt::format(", in steps of {} s", width_ / 1s);
+  }
+
+  void add(std::size_t series, Time at, double count) {
+    const std::int64_t step = (at - begin_) / width_;
+    if (at >= begin_ && step < std::ssize(plot_.rows))
+      plot_.rows[static_cast<std::size_t>(step)].values[series] += count * 1000.0 / in_ms(width_);
+  }
+  Plot take() && { return std::move(plot_); }
+
+ private:
+  Plot plot_;
+  Duration width_ = 1ms;
+  Time begin_{};
+};
+
+Plot throughput(const Diagram& diagram) {
   std::vector<std::string> series{"written", "read"};
   if (std::ranges::any_of(diagram.operations, &Operation::unanswered))
     series.emplace_back("sent with acks=0");
-  Plot plot = steps.filled({"Throughput", diagram.counted + " a second", std::move(series)}, 0);
+  Rates rates(diagram, {"Throughput", diagram.counted, std::move(series)});
   for (const Operation& operation : diagram.operations) {
     if (operation.outcome != checkers::Outcome::ok || operation.final_read) continue;
     std::size_t column = operation.writes ? 0 : 1;
     if (operation.unanswered) column = 2;
-    steps.add_rate(plot, column, operation.end, operation.records);
+    rates.add(column, operation.end, operation.records);
   }
-  return plot;
+  return std::move(rates).take();
 }
 
 Plot latency(const Diagram& diagram, const Steps& steps) {
@@ -118,13 +149,13 @@ Plot unavailability(const Diagram& diagram, const Steps& steps) {
   return plot;
 }
 
-Plot traffic(const Diagram& diagram, const Steps& steps) {
-  Plot plot = steps.filled({"Traffic", "messages a second", {"sent", "arrived"}}, 0);
+Plot traffic(const Diagram& diagram) {
+  Rates rates(diagram, {"Traffic", "messages", {"sent", "arrived"}});
   for (const Message& message : diagram.messages) {
-    steps.add_rate(plot, 0, message.sent, 1);
-    if (message.arrived) steps.add_rate(plot, 1, *message.arrived, 1);
+    rates.add(0, message.sent, 1);
+    if (message.arrived) rates.add(1, *message.arrived, 1);
   }
-  return plot;
+  return std::move(rates).take();
 }
 
 // Plots the gap between the high watermark and the last stable offset. Each step shows its maximum,
@@ -158,10 +189,10 @@ std::vector<Plot> client_plots(const Diagram& diagram, std::span<const Time> det
 
   if (diagram.operations.empty()) {
     if (!diagram.messages.empty() && diagram.message_reach == Duration::max())
-      plots.push_back(traffic(diagram, steps));
+      plots.push_back(traffic(diagram));
     return plots;
   }
-  plots.push_back(throughput(diagram, steps));
+  plots.push_back(throughput(diagram));
   if (diagram.plots_waits)
     plots.insert(plots.end(), {latency(diagram, steps), unavailability(diagram, steps)});
   return plots;

@@ -10,8 +10,8 @@
 namespace faultline::reports {
 
 /// Plots throughput, write latency and unavailability, which is how long a partition's writers have
-/// waited without any acknowledgement. In a long run, the resolution is higher around the
-/// `detailed` instants, which must be ascending. Special cases:
+/// waited without any acknowledgement. In a long run, all but the rates have a higher resolution
+/// around the `detailed` instants, which must be ascending. Special cases:
 /// - A diagram without a clock gets no plots.
 /// - A diagram without operations gets a plot of its messages, if all were recorded.
 /// - A `TransactionTimeline` adds a plot of the last stable offset.

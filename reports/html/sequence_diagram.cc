@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "reports/explanation_text.h"
 #include "reports/html/markup.h"
 
 namespace faultline::reports {
@@ -60,11 +61,11 @@ class SequencePainter {
         shortened(step.label + (step.problem.empty() ? "" : ": " + step.problem), 70);
     const std::int64_t left =
         std::min(std::min(from, to) + 8, width() - label_letter_width * std::ssize(label));
-    return fmt::format(
-        R"(<g class="{}">{}<text class="time" x="56" y="{}">{:.3f} s</text>)"
-        R"(<path d="{}"/><text x="{}" y="{}">{}</text></g>)",
-        step.problem.empty() && from != to ? "usual" : "problem", element("title", step.content), y,
-        std::chrono::duration<double>(step.at).count(), line, left, y - 5, markup(label));
+    return fmt::format(R"(<g class="{}">{}<text class="time" x="56" y="{}">{}</text>)"
+                       R"(<path d="{}"/><text x="{}" y="{}">{}</text></g>)",
+                       step.problem.empty() && from != to ? "usual" : "problem",
+                       element("title", step.content), y, instant_text(step.at), line, left, y - 5,
+                       markup(label));
   }
 
   std::map<std::string, std::int64_t> places_;

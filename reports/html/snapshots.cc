@@ -10,6 +10,11 @@ namespace {
 
 constexpr std::size_t losses_shown = 3;
 
+// Returns whether a log that shrinks from `before` to `end` loses the record of the finding.
+bool loses_subject(const LogTimeline& log, std::int64_t before, std::int64_t end) {
+  return !log.offsets.empty() && end <= log.offsets.front() && log.offsets.front() < before;
+}
+
 // Returns the times at which a replica's log shrank, keeping only the few closest to `instants`. If
 // the finding's offset was ever lost, only those losses count.
 std::vector<Time> nearest_losses(const LogTimeline& log, std::span<const Time> instants) {
@@ -19,22 +24,13 @@ std::vector<Time> nearest_losses(const LogTimeline& log, std::span<const Time> i
   for (const ReplicaState& state : log.states) {
     const std::int64_t before = std::exchange(ends[state.node], state.end);
     if (before > state.end) losses.push_back(state.at);
-    if (!log.offsets.empty() && state.end <= log.offsets.front() && log.offsets.front() < before)
-      named.push_back(state.at);
+    if (loses_subject(log, before, state.end)) named.push_back(state.at);
   }
 
   if (!named.empty()) losses = std::move(named);
   std::ranges::sort(losses, {}, [&](Time at) { return distance_to(instants, at, at); });
   losses.resize(std::min(losses.size(), losses_shown));
   return losses;
-}
-
-void advance_to(Snapshot::Replica& replica, const ReplicaState& state) {
-  if (state.end < replica.state.end) {
-    replica.lost_from = state.end;
-    replica.lost_until = replica.state.end;
-  }
-  replica.state = state;
 }
 
 }  // namespace
@@ -49,8 +45,13 @@ std::vector<Snapshot> snapshots_of(const LogTimeline& log, std::span<const Time>
   std::map<std::string, Snapshot::Replica> replicas;
   auto next = log.states.begin();
   for (const Time at : times) {
-    for (; next != log.states.end() && next->at <= at; ++next)
-      advance_to(replicas[next->node], *next);
+    for (; next != log.states.end() && next->at <= at; ++next) {
+      Snapshot::Replica& replica = replicas[next->node];
+      const std::int64_t before = std::exchange(replica.state, *next).end;
+      if (next->at < at || next->end >= before) continue;
+      replica.lost_from = next->end;
+      replica.lost_until = before;
+    }
     if (replicas.empty()) continue;
     snapshots.push_back({.at = at});
     for (auto& [node, replica] : replicas) {

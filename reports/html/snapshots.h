@@ -1,5 +1,5 @@
-// Snapshots of all replicas' logs at a few instants. Each includes the offsets that a replica has
-// lost since the previous snapshot.
+// Snapshots of all replicas' logs at a few instants. Each includes the offsets that a replica lost
+// at that very instant.
 #pragma once
 
 #include <span>
@@ -12,8 +12,7 @@ namespace faultline::reports {
 struct Snapshot {
   struct Replica {
     ReplicaState state{};
-    /// The offsets that the replica lost most recently, by truncation or power loss. Other records
-    /// may have these offsets now.
+    /// The offsets that the replica has just lost, by truncation or power loss.
     std::int64_t lost_from = 0;
     std::int64_t lost_until = 0;
   };

@@ -10,6 +10,7 @@
 #include "checkers/headline.h"
 #include "reports/finding.h"
 #include "reports/html/summary_outcome.h"
+#include "reports/rule_loss.h"
 
 namespace faultline::reports {
 
@@ -77,14 +78,27 @@ void set_impact(Summary& summary, const checkers::Impact& impact,
   const bool is_valid = outcome_of_verdict(summary.verdict) == Outcome::passed;
   if (!whole.any() || (!is_valid && !whole.leads_failure())) return;
 
+  const bool has_rule = !is_valid && !summary.anomaly.empty();
+  const auto loss_in = [&](const checkers::Impact& run) {
+    return has_rule ? rule_loss_text(summary.anomaly, run) : impact_text(run);
+  };
+  const std::string all_losses = fmt::format(
+      "In the run{}, {}.", whole == impact ? "" : " as it was found", impact_text(whole));
+  if (loss_in(whole).empty()) {
+    summary.caveat = all_losses;
+    return;
+  }
+
   if (summary.sentence.empty() && !is_valid) summary.sentence = summary.headline;
-  summary.headline = impact_text(whole);
+  summary.headline = loss_in(whole);
   summary.headline.front() = static_cast<char>(std::toupper(summary.headline.front()));
   if (whole != impact) {
     summary.caveat = fmt::format(
         "That is the run as it was found. This report shows a smaller run of the same failure, in "
         "which {}.",
-        impact.any() ? impact_text(impact) : "no record is lost yet");
+        loss_in(impact).empty() ? "no record is lost yet" : loss_in(impact));
+  } else if (has_rule && loss_of_rule(summary.anomaly, whole).lost() < whole.lost()) {
+    summary.caveat = all_losses;
   } else if (is_valid && impact.acks_all.lost == 0 && impact.acks_1.lost + impact.acks_0.lost > 0) {
     summary.caveat = "No guarantee of the broker is violated: only acks=all guarantees durability.";
   }

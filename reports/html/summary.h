@@ -79,8 +79,8 @@ void set_finding(Summary& summary, const checkers::Finding& finding,
 /// Makes the headline say how often the rule of set_finding() was broken.
 void set_count(Summary& summary, const std::vector<checkers::AnomalyCount>& counts);
 
-/// Puts the impact, if any, into the headline. Call it last, because a loss takes priority over
-/// every broken rule.
+/// Adds the impact, if any. The headline of a failure gets only the losses that the violated rule
+/// counts, and any others go below it. Call it last.
 void set_impact(Summary& summary, const checkers::Impact& impact,
                 const std::optional<checkers::Impact>& as_found = {});
 

@@ -40,6 +40,7 @@ static void list_facts(const JsonFields& field, const char* key, Facts& facts) {
 void list_fields(const JsonFields& field, Cause& it) {
   field("kind", it.kind)("at_ns", it.at)("node", it.node)("subject", it.subject)("text", it.text)(
       "id", it.id)("is_damage", it.is_damage);
+  if (field.reading || it.is_needed) field("is_needed", it.is_needed);
   if (field.reading || it.records_lost > 0)
     field("records_lost", it.records_lost)("lost_since_ns", it.lost_since);
 }

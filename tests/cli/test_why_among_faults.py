@@ -73,7 +73,7 @@ def test_a_truncation_of_records_with_acks_1_has_lost_none_with_acks_0(folder):
     assert "acks=1" not in text_of(chain)
 
 
-def test_the_chain_follows_the_partition_that_has_lost_most_in_all(folder):
+def test_the_chain_follows_the_partition_of_its_record(folder):
     text = """producer = [
       { name = "pa", topics = ["a"], acks = "1", every = "50ms", batch = 2, sends = 170 },
       { name = "pb", topics = ["b"], acks = "1", every = "50ms", batch = 3, from = "11s" },

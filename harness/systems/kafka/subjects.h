@@ -23,8 +23,8 @@ inline Subject transaction(std::string id = {}) { return {"transaction", std::mo
 inline Subject registration(std::string broker = {}) { return {"registration", std::move(broker)}; }
 inline Subject quorum() { return {"quorum", std::string()}; }
 /// Returns the subject for a coordinator as a whole, as opposed to one of its groups or
-/// transactions.
-inline Subject coordinator() { return {"coordinator", std::string()}; }
+/// transactions. Its name is that of its log.
+inline Subject coordinator(std::string log = {}) { return {"coordinator", std::move(log)}; }
 inline Subject coordinator_log() { return {"coordinator-log", std::string()}; }
 
 /// Returns the subjects of an event about a partition's log.

@@ -56,6 +56,7 @@ class EnsembleDeployment final : public Deployment {
         !await([this] { return false_belief(state_); }))
       return;
 
+    state_.run.events.add_phase(audit_phase, "all clients are killed, and their sessions must end");
     are_clients_dead_ = true;
     for (const ClientSpec& client : state_.spec.clients)
       world().kill(world().node_named(client.name));

@@ -72,12 +72,25 @@ void add_lifetimes(reports::Diagram& diagram, std::span<const RunEvent> events,
 
 }  // namespace
 
+// The offset of the subject is a zxid.
+void ZooKeeperExplainer::focus_chain(Violation& violation, const checkers::Finding& finding,
+                                     const RunResult& result,
+                                     std::span<const RunEvent> events) const {
+  Explainer::focus_chain(violation, finding, result, events);
+  if (!violation.subject.offset) return;
+  for (const RunEvent& event : events) {
+    if (std::ranges::contains(event.offsets, *violation.subject.offset) &&
+        event.is_about(violation.subject.of))
+      violation.witness.emplace_back(event).weight = Weight::alarming;
+  }
+}
+
 DiagramSources ZooKeeperExplainer::add_diagram_sources(RunOptions&, const Scenario& scenario,
                                                        const RunRecord& record,
                                                        const reports::Explanation&) const {
   return {scenario.system->reporting().decoder(),
           [&record](reports::Diagram& diagram, const RunResult&, const checkers::Finding& finding) {
-            diagram.subject = finding.subject.name;
+            diagram.subject = diagram.about.of.name;
             diagram.subjects_title = "Znodes and sessions";
             // The marks from the servers' log lines would duplicate the marks added below.
             diagram.marks.clear();

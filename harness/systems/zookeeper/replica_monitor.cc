@@ -187,7 +187,7 @@ void ReplicaMonitor::tell(const coordination::Transaction& transaction,
       subjects.push_back(coordination::znode_subject(change.path));
     events.add(std::string(transaction.is_expiry ? event::session_expired : event::session_closed),
                (transaction.is_expiry ? "expired " : "closed ") + session.name + zxid, subjects,
-               transaction.is_expiry ? Weight::alarming : Weight::notable);
+               transaction.is_expiry ? Weight::alarming : Weight::notable, {transaction.zxid});
   }
 
   if (outcome.reply.code == zookeeper::OpCode::multi &&
@@ -203,12 +203,13 @@ void ReplicaMonitor::tell(const coordination::Transaction& transaction,
     const std::string owner = change.owner != 0 ? " for " + session.name : "";
     if (change.type == EventType::created)
       events.add(std::string(event::znode_created), "created " + change.path + owner + zxid,
-                 subjects, Weight::routine);
+                 subjects, Weight::routine, {transaction.zxid});
     if (change.type == EventType::deleted)
       events.add(std::string(event::znode_deleted), "deleted " + change.path + zxid, subjects,
-                 Weight::routine);
+                 Weight::routine, {transaction.zxid});
     if (change.type == EventType::data_changed)
-      events.add("znode.set", "set " + change.path + zxid, subjects, Weight::routine);
+      events.add("znode.set", "set " + change.path + zxid, subjects, Weight::routine,
+                 {transaction.zxid});
   }
 }
 

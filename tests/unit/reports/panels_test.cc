@@ -143,13 +143,11 @@ TEST_CASE("plots: a one-second outage after a fault is visible in a ten-minute r
       writes.push_back({.lane = "writer", .begin = Time(at), .end = Time(at), .writes = true});
   }
   set_operations(diagram, std::move(writes), {});
-  const auto shows_outage = [&](const std::vector<Time>& detailed) {
-    const std::vector<Plot> plots = client_plots(diagram, detailed);
-    return std::ranges::any_of(plots.at(0).rows,
-                               [](const Plot::Row& row) { return row.values[0] == 0; });
-  };
-  CHECK(!shows_outage({}));
-  CHECK(shows_outage({Time(301s)}));
+  const std::vector<Plot> plots = client_plots(diagram, std::vector{Time(301s)});
+  CHECK(plots.at(0).rows.at(301).values[0] == 0);
+  // The steps near the fault are as wide as all others, so they show the same rate.
+  CHECK(plots.at(0).rows.at(300).values[0] == 10);
+  CHECK(plots.at(0).rows.at(100).values[0] == 10);
 }
 
 }  // namespace

@@ -3,7 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
+#include <tuple>
 
+#include "base/stable_sort.h"
 #include "harness/systems/kafka/subjects.h"
 #include "harness/systems/quorum/replica_state.h"
 
@@ -13,16 +16,17 @@ namespace {
 using reports::ReplicaState;
 
 constexpr std::int64_t lag_samples = 400;
-constexpr std::size_t other_logs_max = 12;  // The player shows this many beside the followed log.
+// The player shows the replicas of this many logs, besides those that the report is about.
+constexpr std::size_t other_logs_max = 10;
 constexpr const char* metadata_log_name = "the metadata log";
 
-ReplicaState state_of(const Partition& partition) {
+ReplicaState state_of(const Partition& partition, const ReplicaPosition& position) {
   ReplicaState state{
-      .role = partition.leads() ? ReplicaState::Role::leader : ReplicaState::Role::follower,
-      .start = partition.log_start_offset(),
-      .end = partition.log_end_offset(),
-      .durable = partition.log().durable_end(),
-      .watermark = partition.high_watermark()};
+      .role = position.leads ? ReplicaState::Role::leader : ReplicaState::Role::follower,
+      .start = position.start,
+      .end = position.end,
+      .durable = position.durable,
+      .watermark = position.watermark};
   for (const auto& entry : partition.log().epoch_starts())
     state.epochs.push_back({entry.epoch, entry.start_offset});
   return state;
@@ -39,13 +43,21 @@ bool ends_process(const sim::TraceEvent& traced) {
 
 }  // namespace
 
-ClusterObserver::ClusterObserver(const RunRecord& run, std::optional<TopicPartition> partition)
+ClusterObserver::ClusterObserver(const RunRecord& run, std::optional<TopicPartition> partition,
+                                 std::vector<std::string> named)
     : run_(run),
       partition_(std::move(partition)),
-      followed_(partition_ ? to_string(*partition_) : metadata_log_name) {
-  for (const std::string& name : {followed_, std::string(metadata_log_name)})
-    logs_.try_emplace(name,
-                      reports::LogTimeline{.name = name, .quorum = name == metadata_log_name});
+      followed_(partition_ ? to_string(*partition_) : metadata_log_name),
+      named_(std::move(named)) {
+  log_called(followed_);
+  log_called(metadata_log_name).recorder.log.quorum = true;
+}
+
+ClusterObserver::Log& ClusterObserver::log_called(const std::string& name) {
+  if (const auto known = logs_.find(name); known != logs_.end()) return known->second;
+  const bool keeps_states = name == followed_ || name == metadata_log_name ||
+                            std::ranges::contains(named_, name) || other_logs_++ < other_logs_max;
+  return logs_.emplace(name, Log{reports::LogRecorder({name}), keeps_states}).first->second;
 }
 
 void ClusterObserver::attach(sim::World& world, harness::BrokerOn broker_on) {
@@ -53,24 +65,33 @@ void ClusterObserver::attach(sim::World& world, harness::BrokerOn broker_on) {
   broker_on_ = std::move(broker_on);
   world.tap().after_turn = [this](sim::NodeId node) { check_one(node); };
   world.on_event([this](const sim::TraceEvent& traced) {
-    if (ends_process(traced)) note_down(world_->name_of(traced.node));
+    if (!ends_process(traced)) return;
+    note_down(world_->name_of(traced.node));
+    if (traced.node.value() < scans_.size()) scans_[traced.node.value()].forget();
   });
 }
 
 void ClusterObserver::add_to(reports::Diagram& diagram) && {
   // Brokers that cannot be looked into have only the leaders that a client has observed.
   for (const reports::LogTimeline& observed : std::exchange(diagram.logs, {}))
-    logs_.insert_or_assign(observed.name, reports::LogRecorder(observed));
-  diagram.log = logs_.at(followed_).log;
-  for (auto& [name, recorder] : logs_) {
-    if (recorder.log.leaders.empty()) continue;
-    diagram.logs.insert(name == followed_ ? diagram.logs.begin() : diagram.logs.end(),
-                        std::move(recorder.log));
+    log_called(observed.name).recorder.log = observed;
+  diagram.log = logs_.at(followed_).recorder.log;
+  for (auto& [name, log] : logs_) {
+    if (!log.recorder.log.leaders.empty()) diagram.logs.push_back(std::move(log.recorder.log));
   }
+  stable_sort_by(diagram.logs, [&](const reports::LogTimeline& log) {
+    return std::tuple(log.name != followed_, !std::ranges::contains(named_, log.name),
+                      log.states.empty());
+  });
+  const auto bare = std::ranges::count(logs_ | std::views::values, false, &Log::keeps_states);
+  if (bare > 0 && applied_ >= 0)
+    diagram.omitted.push_back(
+        fmt::format("The player has the leaders but not the replicas of {} of the {} logs.", bare,
+                    diagram.logs.size()));
 
   diagram.transactions = std::move(transactions_).take();
   diagram.marks.insert(diagram.marks.end(), marks_.begin(), marks_.end());
-  if (!decided_.empty()) diagram.plots.push_back(std::move(lag_));
+  if (!topics_.empty()) diagram.plots.push_back(std::move(lag_));
 }
 
 std::vector<std::string> ClusterObserver::names_of(const std::vector<std::int32_t>& ids) {
@@ -81,20 +102,22 @@ std::vector<std::string> ClusterObserver::names_of(const std::vector<std::int32_
 }
 
 void ClusterObserver::check_one(sim::NodeId node) {
-  if (lag_.rows.empty() || now() - lag_.rows.back().at >= run_.simulated / lag_samples)
-    sample_lag();
+  if (now() >= next_sample_) sample_lag();
 
   Broker* broker = broker_on_(node);
   if (broker == nullptr) return;
-  const std::string& name = world_->name_of(node);
   if (broker->image().applied() > applied_) check_metadata(broker->image());
-  check_quorum(name, broker->quorum().core());
+  if (scans_.size() <= node.value()) scans_.resize(node.value() + 1);
+  const ReplicaScan::Changes& changes = scans_[node.value()].scan(*broker);
+  if (!changes.any()) return;
 
-  if (!broker->config().has_broker_role()) return;
-  for (const std::shared_ptr<Partition>& partition : broker->replicas().partitions()) {
-    if (const auto log = logs_.find(to_string(partition->topic_partition())); log != logs_.end())
-      note_state(log->second, name, state_of(*partition));
-    if (partition->topic_partition() == partition_) transactions_.check(*partition, now());
+  const std::string& name = world_->name_of(node);
+  if (changes.has_quorum_changed) check_quorum(name, broker->quorum().core());
+  for (const auto& [replica, position] : changes.replicas) {
+    Log& log = log_called(replica->name());
+    if (std::exchange(log.ends[name], position.end) != position.end) log.lag.reset();
+    if (log.keeps_states) note_state(log.recorder, name, state_of(*replica, position));
+    if (replica->name() == followed_) transactions_.check(*replica, now());
   }
 }
 
@@ -102,13 +125,23 @@ void ClusterObserver::check_metadata(const metadata::ClusterImage& image) {
   applied_ = image.applied();
   for (const auto& [id, topic] : image.topics()) {
     topics_[to_string(id)] = topic.name;
-    for (const metadata::PartitionRecord& record : topic.partitions)
-      note_decision(to_string(TopicPartition{topic.name, record.partition}), record);
+    for (const metadata::PartitionRecord& record : topic.partitions) {
+      Log& log = log_called(to_string(TopicPartition{topic.name, record.partition}));
+      if (log.decided != record) note_decision(log, record);
+    }
+  }
+
+  // Nobody leads the partitions of a deleted topic.
+  for (auto& [name, log] : logs_) {
+    if (!log.decided || image.topics().contains(log.decided->topic_id)) continue;
+    log.decided.reset();
+    log.lag.reset();
+    log.recorder.log.leaders.push_back({now(), "", -1});
   }
 }
 
 void ClusterObserver::check_quorum(const std::string& node, const raft::Core& core) {
-  reports::LogRecorder& recorder = logs_.at(metadata_log_name);
+  reports::LogRecorder& recorder = logs_.at(metadata_log_name).recorder;
   note_state(recorder, node, replica_state_of(core));
   const std::int32_t term = core.term().value();
   if (!core.leads() || std::exchange(led_terms_[node], term) == term) return;
@@ -118,18 +151,19 @@ void ClusterObserver::check_quorum(const std::string& node, const raft::Core& co
 }
 
 /// Records a change of a partition's leader, ISR or replicas, and adds a mark to the diagram.
-void ClusterObserver::note_decision(const std::string& partition,
-                                    const metadata::PartitionRecord& record) {
+void ClusterObserver::note_decision(Log& log, const metadata::PartitionRecord& record) {
+  log.decided = record;
+  log.lag.reset();
+  const std::string& partition = log.recorder.log.name;
+  std::vector<reports::Leadership>& leaders = log.recorder.log.leaders;
   const reports::Leadership is{now(), record.leader < 0 ? "" : broker_called(record.leader),
                                record.leader_epoch, names_of(record.replicas),
                                names_of(record.isr)};
-  const reports::Leadership was = std::exchange(decided_[partition], is);
+  const reports::Leadership was = leaders.empty() ? reports::Leadership() : leaders.back();
   const bool elected = is.leader != was.leader || is.epoch != was.epoch;
   if (!elected && is.isr == was.isr && is.replicas == was.replicas) return;
 
-  if (logs_.size() <= other_logs_max) logs_.try_emplace(partition, reports::LogTimeline{partition});
-  if (const auto log = logs_.find(partition); log != logs_.end())
-    log->second.log.leaders.push_back(is);
+  leaders.push_back(is);
   const std::string isr = fmt::format("ISR [{}]", fmt::join(record.isr, ", "));
   if (is.leader.empty()) {
     if (!was.leader.empty())
@@ -160,31 +194,32 @@ void ClusterObserver::note_state(reports::LogRecorder& recorder, const std::stri
 }
 
 void ClusterObserver::note_down(const std::string& node) {
-  for (auto& [name, recorder] : logs_) recorder.note_down(now(), node);
+  for (auto& [name, log] : logs_) log.recorder.note_down(now(), node);
 }
 
-// Adds the largest replication lag to the plot, for in-sync replicas and for all replicas. A
-// replica that is down keeps its last known end offset.
-void ClusterObserver::sample_lag() {
-  for (std::size_t i = 0; i < world_->node_count(); ++i) {
-    const sim::NodeId node(static_cast<sim::NodeId::rep>(i));
-    Broker* broker = broker_on_(node);
-    if (broker == nullptr || !broker->config().has_broker_role()) continue;
-    for (const std::shared_ptr<Partition>& partition : broker->replicas().partitions())
-      ends_[{to_string(partition->topic_partition()), world_->name_of(node)}] =
-          partition->log_end_offset();
-  }
-
-  const auto worst = [&](std::vector<std::string> reports::Leadership::* replicas) {
+// A replica that is down keeps its last known end offset.
+ClusterObserver::Lag ClusterObserver::lag_of(Log& log) {
+  if (!log.decided) return {};
+  const reports::Leadership& decision = log.recorder.log.leaders.back();
+  const auto worst = [&](const std::vector<std::string>& replicas) {
     std::int64_t lag = 0;
-    for (const auto& [partition, decision] : decided_) {
-      for (const std::string& replica : decision.*replicas)
-        lag = std::max(lag, ends_[{partition, decision.leader}] - ends_[{partition, replica}]);
-    }
-    return static_cast<double>(lag);
+    for (const std::string& replica : replicas)
+      lag = std::max(lag, log.ends[decision.leader] - log.ends[replica]);
+    return lag;
   };
+  return {worst(decision.isr), worst(decision.replicas)};
+}
+
+// Adds the largest replication lag to the plot, for in-sync replicas and for all replicas.
+void ClusterObserver::sample_lag() {
+  next_sample_ = now() + run_.simulated / lag_samples;
+  Lag worst;
+  for (auto& [name, log] : logs_) {
+    if (!log.lag) log.lag = lag_of(log);
+    worst = {std::max(worst.of_isr, log.lag->of_isr), std::max(worst.of_all, log.lag->of_all)};
+  }
   lag_.rows.push_back(
-      {now(), {worst(&reports::Leadership::isr), worst(&reports::Leadership::replicas)}});
+      {now(), {static_cast<double>(worst.of_isr), static_cast<double>(worst.of_all)}});
 }
 
 }  // namespace faultline::harness

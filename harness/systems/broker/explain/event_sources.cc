@@ -58,8 +58,9 @@ class EventSources {
       check_disks();
       Broker* broker = find(node);
       if (broker == nullptr) return;
-      quorum_.check(world_->name_of(node), broker->quorum().core());
-      partitions_.check(*broker, world_->now());
+      const std::string& name = world_->name_of(node);
+      if (partitions_.check(name, *broker, world_->now()))
+        quorum_.check(name, broker->quorum().core());
       if (broker->image().applied() <= applied_) return;
       applied_ = broker->image().applied();
       for (const auto& [id, topic] : broker->image().topics()) topics_[to_string(id)] = topic.name;

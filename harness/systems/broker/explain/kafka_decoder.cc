@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <initializer_list>
 
+#include "base/check.h"
 #include "broker/protocol/any_message.h"
 #include "broker/protocol/frame.h"
 #include "harness/systems/broker/explain/record_text.h"
@@ -177,7 +178,11 @@ class KafkaDecoder {
       return Content{.kind = "ApiVersions",
                      .text = "request, in a version that the broker does not know",
                      .routine = true};
-    return body_content(header, reader, false, topics_, names_);
+    return deferred(header, [frame, header, &topics = topics_, names = names_] {
+      codec::Reader body(frame);
+      ENSURE(protocol::decode_request_header(body).has_value());
+      return body_content(header, body, false, topics, names);
+    });
   }
 
   Result<Content> response(const Slice& frame) {
@@ -188,8 +193,20 @@ class KafkaDecoder {
     const protocol::RequestHeader& header = asked.mapped();
     codec::Reader reader(frame);
     TRY(protocol::decode_response_header(reader, header.api_key, header.api_version));
-    Content content = body_content(header, reader, true, topics_, names_);
-    if (content.gist.empty()) content.gist = "ok";
+    return deferred(header, [frame, header, &topics = topics_, names = names_] {
+      codec::Reader body(frame);
+      ENSURE(
+          protocol::decode_response_header(body, header.api_key, header.api_version).has_value());
+      Content content = body_content(header, body, true, topics, names);
+      if (content.gist.empty()) content.gist = "ok";
+      return content;
+    });
+  }
+
+  // The body is printed only if the message is shown.
+  Content deferred(const protocol::RequestHeader& header, std::function<Content()> whole) const {
+    Content content = kafka_content(to_string(header.api_key), {}, topics_);
+    content.deferred = std::move(whole);
     return content;
   }
 

@@ -4,9 +4,13 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
+#include <string>
+#include <utility>
 
 #include "base/stable_sort.h"
-#include "harness/faults/words.h"
+#include "harness/systems/broker/explain/partition_events.h"
+#include "reports/explanation_text.h"
 
 namespace faultline::harness {
 namespace {
@@ -22,11 +26,26 @@ std::vector<checkers::LostRecord> lost_with(const RunResult& result, checkers::A
   return records;
 }
 
+bool is_truncation(const RunEvent& event) {
+  return event.role == RunEvent::Role::change && event.offsets.size() == 2;
+}
+
+// Returns the first lost record that is `subject`, or nullptr. One with acks=0 has no offset.
+const checkers::LostRecord* lost_subject(const RunResult& result,
+                                         const reports::ReportSubject& subject) {
+  const auto found = std::ranges::find_if(result.log.lost, [&](const checkers::LostRecord& lost) {
+    const checkers::LogRecord& record = result.history.records[lost.record];
+    return record.offset == subject.offset.value_or(checkers::no_offset) &&
+           result.history.partition_name(record.partition) == subject.of.name;
+  });
+  return found == result.log.lost.end() ? nullptr : &*found;
+}
+
 std::vector<LossStep> lossy_truncations(const RunResult& result, std::span<const RunEvent> events,
-                                        checkers::Acks acks) {
+                                        checkers::Acks acks, const checkers::LostRecord* subject) {
   std::vector<LossStep> steps;
   for (const RunEvent& event : events) {
-    if (event.role == RunEvent::Role::change && event.offsets.size() == 2) steps.push_back({event});
+    if (is_truncation(event)) steps.push_back({event});
   }
 
   // With acks=0 the offset is unknown, but a truncation cannot lose more than it removes. So the
@@ -50,13 +69,15 @@ std::vector<LossStep> lossy_truncations(const RunResult& result, std::span<const
     });
     if (step == steps.end()) continue;
     ++taken[&*step];
+    if (subject != nullptr && subject->record == lost.record) step->has_subject = true;
     if (send.acks == acks && step->records++ == 0) step->since = send.invoked;
   }
   std::erase_if(steps, [](const LossStep& step) { return step.records == 0; });
   return steps;
 }
 
-std::vector<LossStep> lost_series(const RunResult& result, checkers::Acks acks) {
+std::vector<LossStep> lost_series(const RunResult& result, checkers::Acks acks,
+                                  const checkers::LostRecord* subject) {
   std::vector<LossStep> steps;
   std::map<checkers::PartitionIndex, std::size_t> newest;
   for (const checkers::LostRecord& lost : lost_with(result, acks)) {
@@ -70,11 +91,12 @@ std::vector<LossStep> lost_series(const RunResult& result, checkers::Acks acks) 
     LossStep& step = steps[newest[partition]];
     step.event.at = sent;
     ++step.records;
+    if (subject != nullptr && subject->record == lost.record) step.has_subject = true;
   }
 
   for (LossStep& step : steps) {
     step.event.text = fmt::format("since {}, clients had written {} of the lost records to {}",
-                                  in_seconds(step.since - Time{}), step.records,
+                                  reports::instant_text(step.since - Time{}), step.records,
                                   step.event.subjects.front().name);
   }
   return steps;
@@ -83,25 +105,53 @@ std::vector<LossStep> lost_series(const RunResult& result, checkers::Acks acks) 
 }  // namespace
 
 std::vector<LossStep> loss_steps(const RunResult& result, std::span<const RunEvent> events,
-                                 checkers::Acks acks) {
-  std::vector<LossStep> steps =
-      result.sampled.real ? lost_series(result, acks) : lossy_truncations(result, events, acks);
-  stable_sort_by(steps, [](const LossStep& step) { return UINT64_MAX - step.records; });
+                                 checkers::Acks acks, const reports::ReportSubject& subject) {
+  const checkers::LostRecord* const record = lost_subject(result, subject);
+  std::vector<LossStep> steps = result.sampled.real
+                                    ? lost_series(result, acks, record)
+                                    : lossy_truncations(result, events, acks, record);
+  stable_sort_by(steps, [](const LossStep& step) {
+    return std::pair(!step.has_subject, UINT64_MAX - step.records);
+  });
   steps.resize(std::min(steps.size(), loss_steps_max));
   return steps;
 }
 
-std::optional<PartitionLoss> largest_loss(const RunResult& result, checkers::Acks acks) {
-  std::map<checkers::PartitionIndex, std::vector<Time>> sends;
-  for (const checkers::LostRecord& lost : lost_with(result, acks)) {
-    sends[result.history.records[lost.record].partition].push_back(
-        result.history.operations[lost.send].invoked);
+const RunEvent* election_without(std::span<const RunEvent> events,
+                                 const reports::ReportSubject& subject, Time until) {
+  const RunEvent* last = nullptr;
+  for (const RunEvent& event : events) {
+    if (event.at <= until && event.kind == leader_began && event.is_about(subject.of) &&
+        event.offsets.front() <= subject.offset)
+      last = &event;
   }
-  if (sends.empty()) return std::nullopt;
+  return last;
+}
 
-  const auto& [partition, times] =
-      *std::ranges::max_element(sends, {}, [](const auto& one) { return one.second.size(); });
-  return PartitionLoss{result.history.subject(partition), times.front()};
+// A replica may cut the record off and fetch it again. That ends when a leader begins without it.
+std::optional<Time> gone_at(const RunResult& result, std::span<const RunEvent> events,
+                            const reports::ReportSubject& subject) {
+  const checkers::LostRecord* const lost = lost_subject(result, subject);
+  if (lost == nullptr || !subject.offset) return std::nullopt;
+  const checkers::LogOperation& send = result.history.operations[lost->send];
+  const std::int64_t offset = *subject.offset;
+
+  std::optional<Time> gone;
+  std::set<std::string> nodes;  // Those that have dropped it since the last step that counts.
+  bool has_new_leader = false;
+  for (const RunEvent& event : events) {
+    if (event.at < send.invoked || event.offsets.empty() || event.offsets.front() > offset ||
+        !event.is_about(subject.of))
+      continue;
+    if (is_truncation(event) && offset < event.offsets.back() && nodes.insert(event.node).second)
+      gone = event.at;
+    if (event.kind != leader_began || event.at < send.completed ||
+        std::exchange(has_new_leader, true))
+      continue;
+    nodes.clear();
+    if (gone) gone = event.at;
+  }
+  return gone;
 }
 
 }  // namespace faultline::harness

@@ -11,20 +11,19 @@
 
 namespace faultline::harness {
 
-/// Returns the few steps that have lost the most records sent with `acks`, the largest first. A
-/// step is the first truncation of a record's offset after it was sent. The harness cannot see the
-/// truncations of real servers, so there a step is a series of acknowledgements whose records are
-/// gone.
+/// Returns the few steps that have lost the most records sent with `acks`, and always the one that
+/// has lost the record of `subject`. A step is the first truncation of a record's offset after it
+/// was sent. The harness cannot see the truncations of real servers, so there a step is a series of
+/// acknowledgements whose records are gone.
 std::vector<LossStep> loss_steps(const RunResult& result, std::span<const RunEvent> events,
-                                 checkers::Acks acks);
+                                 checkers::Acks acks, const reports::ReportSubject& subject);
 
-struct PartitionLoss {
-  Subject partition;
-  Time since;  // When the first of its lost records was sent.
-};
+/// Returns the last election up to `until` whose winner lacks the offset of `subject`, or nullptr.
+const RunEvent* election_without(std::span<const RunEvent> events,
+                                 const reports::ReportSubject& subject, Time until);
 
-/// Returns the partition that has lost the most records sent with `acks`. It need not have a step:
-/// a record with acks=0 may be lost before any log has it.
-std::optional<PartitionLoss> largest_loss(const RunResult& result, checkers::Acks acks);
+/// Returns when the last replica dropped the record of `subject`, if the events show that.
+std::optional<Time> gone_at(const RunResult& result, std::span<const RunEvent> events,
+                            const reports::ReportSubject& subject);
 
 }  // namespace faultline::harness

@@ -41,6 +41,9 @@ void PartitionEvents::say(std::string kind, Weight weight, const Timeline& timel
 }
 
 void PartitionEvents::started(const std::string& node) {
+  for (auto& [id, process] : processes_) {
+    if (process.node == node) process.scan.forget();
+  }
   for (auto& [id, timeline] : timelines_) {
     const auto replica = timeline.replicas.find(node);
     if (replica != timeline.replicas.end())
@@ -71,40 +74,56 @@ void PartitionEvents::sync_failed(const std::string& node, const std::string& pa
   }
 }
 
-void PartitionEvents::check(Broker& broker, Time now) {
+bool PartitionEvents::check(const std::string& node, Broker& broker, Time now) {
   if (broker.image().applied() > applied_) check_metadata(broker.image());
-  if (!broker.config().has_broker_role()) return;
+  Process& process = processes_[broker.node_id()];
+  if (process.node.empty()) process.node = node;
+  if (now >= process.next_due) {
+    process.next_due = no_deadline;
+    process.scan.forget();
+  }
 
-  const std::string node = broker_called(broker.node_id());
-  for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
-    Timeline& timeline = timelines_[partition->id()];
-    timeline.name = partition->name();
-    Replica& replica = timeline.replicas[node];
-    const bool follows = partition->following() != nullptr;
-    const auto aborts =
-        static_cast<std::int64_t>(partition->log().producers().transactions().aborted_count());
-    const Copy copy{partition->log_end_offset(),
-                    partition->log().durable_end(),
-                    partition->high_watermark(),
-                    follows || partition->leads() ? partition->leader_epoch() : -1,
-                    partition->leads(),
-                    aborts,
-                    partition->log_start_offset()};
+  const ReplicaScan::Changes& changes = process.scan.scan(broker);
+  for (const ReplicaScan::Changed& changed : changes.replicas)
+    check_replica(process, broker.node_id(), changed, now);
+  return changes.has_quorum_changed;
+}
 
-    Copy before = std::exchange(replica.copy, copy);
-    if (std::exchange(replica.restarted, false)) {
-      check_return(timeline, node, before, copy);
-      before = {.end = copy.end,
-                .durable = copy.durable,
-                .watermark = copy.watermark,
-                .start = copy.start};
-    }
+void PartitionEvents::check_replica(Process& process, std::int32_t broker,
+                                    const ReplicaScan::Changed& changed, Time now) {
+  const std::string& node = process.node;
+  const Copy& copy = changed.position;
+  Timeline& timeline = timelines_[changed.replica->id()];
+  if (timeline.name.empty()) {
+    timeline.id = changed.replica->id();
+    timeline.name = changed.replica->name();
+  }
+  Replica& replica = timeline.replicas[node];
+  replica.process = &process;
 
-    check_log(timeline, node, before, copy);
-    if (copy.leads) check_leader(timeline, node, before, copy);
-    if (copy.leads && copy.epoch == timeline.led_epoch && copy.end > before.end)
-      check_appends(timeline, node, *partition, before.end);
-    if (follows) check_follower(timeline, broker.node_id(), before, now);
+  Copy before = std::exchange(replica.copy, copy);
+  if (broker == timeline.decided.leader &&
+      (std::exchange(timeline.leader, &replica) != &replica || copy.end != before.end))
+    revisit_followers(timeline);
+  if (std::exchange(replica.restarted, false)) {
+    check_return(timeline, node, before, copy);
+    before = {
+        .end = copy.end, .durable = copy.durable, .watermark = copy.watermark, .start = copy.start};
+  }
+
+  if (replica.sync_failed || copy.end < before.end) check_log(timeline, node, before, copy);
+  if (copy.leads) check_leader(timeline, node, before, copy);
+  if (copy.leads && copy.epoch == timeline.led_epoch && copy.end > before.end)
+    check_appends(timeline, node, *changed.replica, before.end);
+  if (copy.follows) check_follower(timeline, replica, broker, before, now);
+}
+
+// A follower is stuck or shut out by what the leader and the controller do, while it stays as it
+// is.
+void PartitionEvents::revisit_followers(const Timeline& timeline) {
+  for (const auto& [node, replica] : timeline.replicas) {
+    if (replica.copy.follows && replica.process != nullptr)
+      replica.process->scan.revisit(timeline.id);
   }
 }
 
@@ -122,9 +141,14 @@ void PartitionEvents::check_metadata(const metadata::ClusterImage& image) {
   for (const auto& [id, topic] : image.topics()) {
     for (const metadata::PartitionRecord& record : topic.partitions) {
       Timeline& timeline = timelines_[{id, record.partition}];
+      if (timeline.decided == record) continue;
+      timeline.id = {id, record.partition};
       timeline.name = to_string(TopicPartition{topic.name, record.partition});
       if (timeline.decided.replicas.size() > 1) check_decision(timeline, record, image);
       timeline.decided = record;
+      const auto leader = timeline.replicas.find(broker_called(record.leader));
+      timeline.leader = leader == timeline.replicas.end() ? nullptr : &leader->second;
+      revisit_followers(timeline);
     }
   }
 }
@@ -230,9 +254,10 @@ void PartitionEvents::check_leader(Timeline& timeline, const std::string& node, 
     const std::string oddity =
         (again ? ", the same epoch as before" : "") + lacking(timeline.committed - copy.end);
     if (replicated && (copy.epoch > 0 || again))
-      say("leader.began", oddity.empty() ? notable : alarming, timeline, node,
+      say(std::string(leader_began), oddity.empty() ? notable : alarming, timeline, node,
           fmt::format("began to lead {} at offset {} in leader epoch {}{}", timeline.name, copy.end,
-                      copy.epoch, oddity));
+                      copy.epoch, oddity),
+          RunEvent::Role::change, {copy.end});
     timeline.committed = std::min(timeline.committed, copy.end);
   }
 
@@ -258,14 +283,13 @@ void PartitionEvents::check_appends(Timeline& timeline, const std::string& node,
 
 /// Emits an event if the follower enters a new epoch, is stuck, or stays out of the ISR after
 /// catching up.
-void PartitionEvents::check_follower(Timeline& timeline, std::int32_t broker, const Copy& before,
-                                     Time now) const {
-  const auto leader = timeline.replicas.find(broker_called(timeline.decided.leader));
-  if (leader == timeline.replicas.end()) return;
-
-  const std::string node = broker_called(broker);
-  Replica& replica = timeline.replicas[node];
+void PartitionEvents::check_follower(Timeline& timeline, Replica& replica, std::int32_t broker,
+                                     const Copy& before, Time now) const {
+  if (timeline.leader == nullptr) return;
+  Process& process = *replica.process;
+  const std::string& node = process.node;
   const std::int64_t end = replica.copy.end;
+  const std::int64_t leader_end = timeline.leader->copy.end;
   if (replica.copy.epoch != before.epoch && replica.copy.epoch > 0) {
     say("follower.began", routine, timeline, node,
         fmt::format("began to follow in leader epoch {}, with {} up to offset {}",
@@ -273,11 +297,11 @@ void PartitionEvents::check_follower(Timeline& timeline, std::int32_t broker, co
   }
 
   const bool in_sync = among(timeline.decided.isr, broker);
-  const bool copies = end != before.end || end == leader->second.copy.end;
+  const bool copies = end != before.end || end == leader_end;
   if (replica.stuck.is_due(!copies, now)) {
     say("follower.stuck", in_sync ? alarming : notable, timeline, node,
         fmt::format("had been stuck at offset {} of {} for {}, its leader being at {}{}", end,
-                    timeline.name, in_seconds(now - *replica.stuck.since), leader->second.copy.end,
+                    timeline.name, in_seconds(now - *replica.stuck.since), leader_end,
                     in_sync ? ", and still counted as in sync" : ""),
         RunEvent::Role::stall);
   }
@@ -288,6 +312,14 @@ void PartitionEvents::check_follower(Timeline& timeline, std::int32_t broker, co
     say("follower.shut_out", notable, timeline, node,
         fmt::format("had caught up on {}, and was not let back into the ISR", timeline.name),
         RunEvent::Role::stall);
+  }
+
+  // A stall may begin at the next turn, in which nothing changes, and it is due without a change.
+  if ((end != before.end && end != leader_end) || replica.copy.epoch != before.epoch)
+    process.scan.revisit(timeline.id);
+  for (const Lasting* lasting : {&replica.stuck, &replica.shut_out}) {
+    if (lasting->since && *lasting->since + lasting_time > now)
+      process.next_due = std::min(process.next_due, *lasting->since + lasting_time);
   }
 }
 

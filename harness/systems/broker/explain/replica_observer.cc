@@ -20,15 +20,16 @@ void ReplicaObserver::attach(sim::World& world, Deployment& deployment, Time zer
     if (broker == nullptr || !broker->config().has_broker_role()) return;
 
     const reports::LogChange blank{.at = Time(world.now() - zero), .node = world.name_of(node)};
+    std::map<TopicPartition, Replica>& replicas = replicas_[blank.node];
     for (const std::shared_ptr<Partition>& partition : broker->replicas().partitions()) {
-      if (!metadata::is_internal_topic(partition->topic_partition().topic)) check(blank, partition);
+      if (!metadata::is_internal_topic(partition->topic_partition().topic))
+        check(blank, partition, replicas[partition->topic_partition()]);
     }
   };
 }
 
 void ReplicaObserver::check(const reports::LogChange& blank,
-                            const std::shared_ptr<Partition>& partition) {
-  Replica& known = replicas_[blank.node][partition->name()];
+                            const std::shared_ptr<Partition>& partition, Replica& known) {
   const std::int64_t start = partition->log_start_offset();
   const std::int64_t end = partition->log_end_offset();
   const std::int64_t committed = partition->leads() ? partition->high_watermark() : start;

@@ -36,12 +36,13 @@ class ReplicaObserver {
     std::int64_t committed = 0;
   };
 
-  void check(const reports::LogChange& blank, const std::shared_ptr<Partition>& partition);
+  void check(const reports::LogChange& blank, const std::shared_ptr<Partition>& partition,
+             Replica& known);
   void note(reports::LogChange change, Kind kind, std::int64_t from, std::int64_t until);
   void note_growth(const reports::LogChange& blank, const Partition& partition, std::int64_t from);
 
   checkers::Names names_;
-  std::map<std::string, std::map<std::string, Replica>> replicas_;  // By node and partition.
+  std::map<std::string, std::map<TopicPartition, Replica>> replicas_;  // By node.
   std::vector<reports::LogChange> changes_;
 };
 

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "broker/replica/partition_directories.h"
 #include "harness/systems/broker/deployment.h"
@@ -11,42 +13,51 @@
 #include "harness/systems/broker/explain/explainer.h"
 #include "harness/systems/broker/explain/property_plot.h"
 #include "harness/systems/broker/explain/replica_observer.h"
-#include "harness/systems/broker/explain/transaction_events.h"
 #include "harness/systems/kafka/subjects.h"
-#include "harness/systems/kafka/workloads/group_ledger.h"
-#include "reports/finding.h"
 #include "reports/html/group_timeline.h"
 #include "reports/html/transaction_timeline.h"
 
 namespace faultline::harness {
 namespace {
 
-// Returns the partition whose log the page shows, or nullopt for the metadata log.
+// Returns the partition that `name` is, or that has the file `name`. A group may look like one.
+std::optional<TopicPartition> partition_called(const std::string& name, const RunRecord& record) {
+  const Subject partition = about::partition(name.substr(0, name.find('/')));
+  const auto is_about_it = [&](const RunEvent& event) { return event.is_about(partition); };
+  return !partition.empty() && std::ranges::any_of(record.events, is_about_it)
+             ? parse_partition_directory(partition.name)
+             : std::nullopt;
+}
+
+std::vector<std::string> logs_of_chain(const RunRecord& record,
+                                       const reports::Explanation& explanation) {
+  std::vector<std::string> names;
+  for (const reports::Cause& cause : explanation.chain) {
+    if (const auto partition = partition_called(cause.subject, record))
+      names.push_back(to_string(*partition));
+  }
+  return names;
+}
+
+// Returns the partition whose log the page shows, or nullopt for the metadata log. If the subject
+// is no log, that is the first one that a step has changed.
 std::optional<TopicPartition> log_to_follow(const Scenario& scenario, const RunRecord& record,
                                             const reports::Explanation& explanation) {
+  const Subject subject = record.subject_of(explanation.rule).of;
+  if (subject.overlaps(about::partition()) && !subject.empty())
+    return parse_partition_directory(subject.plain_name());
   const checkers::Rule* rule = checkers::find_rule(explanation.rule);
   const bool of_quorum =
       rule != nullptr && (rule->checker == "quorum" || rule->checker == "metadata");
-  const auto partition_called = [&](const std::string& name) -> std::optional<TopicPartition> {
-    const auto is_about_it = [&](const RunEvent& event) {
-      return event.is_about(about::partition(name));
-    };
-    return !name.empty() && std::ranges::any_of(record.events, is_about_it)
-               ? parse_partition_directory(name)
-               : std::nullopt;
-  };
-
-  if (!explanation.chain.empty() && explanation.rule == checkers::anomaly::transaction_overdue) {
-    const Time found_at(explanation.chain.back().at);
-    if (auto partition = partition_called(partition_of_open_transaction(record.events, found_at)))
-      return partition;
-  }
-  if (!explanation.chain.empty()) {
-    if (auto partition = partition_called(explanation.chain.back().subject); partition || of_quorum)
-      return partition;
-  }
+  if (auto partition = partition_called(subject.name, record); partition || of_quorum)
+    return partition;
   for (const reports::Cause& cause : explanation.chain) {
-    if (auto partition = partition_called(cause.subject)) return partition;
+    if (cause.kind != reports::Cause::Kind::reaction || cause.subject.empty()) continue;
+    const auto is_its_event = [&](const RunEvent& event) {
+      return event.at == Time(cause.at) && event.is_about(about::partition(cause.subject));
+    };
+    if (std::ranges::any_of(record.events, is_its_event))
+      return parse_partition_directory(cause.subject);
   }
 
   if (spec_of(scenario).topics.empty()) return std::nullopt;
@@ -55,11 +66,8 @@ std::optional<TopicPartition> log_to_follow(const Scenario& scenario, const RunR
 
 void add_coordination(reports::Diagram& diagram, const checkers::LogHistory& history,
                       const checkers::Finding& finding, Time found_at) {
-  std::string group = reports::group_of(finding);
-  // The first entry is the empty group name.
-  const bool has_one_group = history.groups.size() == 2;
-  if (finding.variant == group_behind && has_one_group) group = history.groups.back();
-  diagram.group = reports::group_timeline(diagram, history, group, finding.subject.name);
+  diagram.group =
+      reports::group_timeline(diagram, history, diagram.about.group, finding.subject.name);
   diagram.transactions =
       reports::transaction_timeline(std::move(diagram.transactions), history, finding, found_at);
 }
@@ -106,8 +114,9 @@ DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Sc
                                                    const RunRecord& record,
                                                    const reports::Explanation& explanation) const {
   // The listeners and the function that fills the diagram share ownership of these objects.
-  const auto observer =
-      std::make_shared<ClusterObserver>(record, log_to_follow(scenario, record, explanation));
+  const std::vector<std::string> named = logs_of_chain(record, explanation);
+  const auto observer = std::make_shared<ClusterObserver>(
+      record, log_to_follow(scenario, record, explanation), named);
   const auto plots = std::make_shared<std::vector<reports::Plot>>();
   const OnSamples plot = [plots](const Property& property,
                                  std::span<const checkers::MeasureSample> samples) {
@@ -121,18 +130,18 @@ DiagramSources KafkaExplainer::add_diagram_sources(RunOptions& options, const Sc
     KafkaDeployment::of(deployment).on_samples = plot;
   };
 
-  const auto fill = [observer, plots, chain = explanation.chain](reports::Diagram& diagram,
-                                                                 const RunResult& run,
-                                                                 const checkers::Finding& finding) {
+  const auto fill = [observer, plots, named, chain = explanation.chain](
+                        reports::Diagram& diagram, const RunResult& run,
+                        const checkers::Finding& finding) {
     diagram.subjects_title = "Partitions";
     diagram.counted = "records";
     std::move(*observer).add_to(diagram);
-    const bool in_chain = std::ranges::count(chain, diagram.log.name, &reports::Cause::subject) > 0;
-    if (finding.subject.partition || diagram.log.quorum || in_chain)
+    const reports::ReportSubject& subject = diagram.about;
+    const bool is_subject =
+        subject.of.empty() ? diagram.log.quorum : subject.of.plain_name() == diagram.log.name;
+    if (is_subject || diagram.log.quorum || std::ranges::contains(named, diagram.log.name))
       diagram.subject = diagram.log.name;
-    if (const std::int64_t offset = reports::record_of(finding, run.history);
-        offset != checkers::no_offset)
-      diagram.log.offsets = {offset};
+    if (is_subject && subject.offset) diagram.log.offsets = {*subject.offset};
 
     const Time found_at = chain.empty() ? diagram.end : Time(chain.back().at);
     if (!has_applications(run.sampled)) {

@@ -188,7 +188,8 @@ std::optional<RunEvent> named_event(const sim::TraceEvent& traced) {
   } else if (component == "txn") {
     event.subjects = {about::transaction(subject)};
   } else if (of_coordinator) {
-    event.subjects = {subject.empty() ? about::coordinator() : about::group(subject)};
+    event.subjects = {subject.empty() ? about::coordinator(text_field(traced, {"partition"}))
+                                      : about::group(subject)};
   } else if (!subject.empty()) {
     event.subjects = about::log_of(subject);
   }

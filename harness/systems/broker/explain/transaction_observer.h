@@ -15,8 +15,8 @@ namespace faultline::harness {
 
 class TransactionObserver {
  public:
-  /// Call it for each replica of the partition after each turn of its process. It ignores followers
-  /// and deposed leaders.
+  /// Call it for each replica of the partition after each turn that has changed it. It ignores
+  /// followers and deposed leaders.
   void check(const Partition& replica, Time now);
   reports::TransactionTimeline take() && { return std::move(timeline_); }
 

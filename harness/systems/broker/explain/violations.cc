@@ -9,13 +9,18 @@
 
 #include "broker/coordinator/trace_points.h"
 #include "broker/log/trace_points.h"
+#include "broker/replica/partition_directories.h"
 #include "harness/faults/words.h"
 #include "harness/systems/broker/deployment.h"
 #include "harness/systems/broker/explain/explainer.h"
 #include "harness/systems/broker/explain/loss_steps.h"
 #include "harness/systems/broker/explain/transaction_events.h"
+#include "harness/systems/kafka/workloads/group_ledger.h"
+#include "reports/explanation_text.h"
 #include "reports/finding.h"
+#include "reports/html/group_timeline.h"
 #include "reports/record_life.h"
+#include "reports/rule_loss.h"
 #include "reports/scene.h"
 
 namespace faultline::harness {
@@ -75,7 +80,7 @@ std::string action_of(const checkers::LogHistory& history, const LogOperation& o
     case OperationKind::txn:
       return fmt::format("{} the transaction that it had begun at {}",
                          by_outcome("committed", "aborted", "left in doubt"),
-                         harness::in_seconds(operation.invoked - Time{}));
+                         reports::instant_text(operation.invoked - Time{}));
     default: return "called " + std::string(to_string(operation.kind));
   }
 }
@@ -151,10 +156,10 @@ void add_holds(Violation& violation, const checkers::Finding& finding,
 // Adds the step in which retention let the record expire that a group has lost.
 void add_expiry(Violation& violation, const checkers::Finding& finding,
                 std::span<const RunEvent> events) {
-  if (finding.anomaly != checkers::anomaly::lost_by_group || !violation.offset) return;
+  if (finding.anomaly != checkers::anomaly::lost_by_group || !violation.subject.offset) return;
   const auto expiry = std::ranges::find_if(events, [&](const RunEvent& event) {
     return event.kind == RetentionDecided::point.name && event.is_about(finding.subject) &&
-           !event.offsets.empty() && event.offsets.front() > *violation.offset;
+           !event.offsets.empty() && event.offsets.front() > *violation.subject.offset;
   });
   if (expiry != events.end()) violation.witness.emplace_back(*expiry).weight = Weight::alarming;
 }
@@ -177,7 +182,8 @@ void add_id_expiries(Violation& violation, const checkers::Finding& finding,
         expiries.insert(&event);
     }
   }
-  for (const RunEvent* expiry : expiries) violation.witness.push_back(*expiry);
+  for (const RunEvent* expiry : expiries)
+    violation.witness.emplace_back(*expiry).weight = Weight::alarming;
 }
 
 // Adds the time spans of the witness's operations to `violation`. Returns whether any of them is a
@@ -224,52 +230,62 @@ bool is_plain_loss(std::string_view rule) {
   return rule == lost_write || rule == lost_acks_1 || rule == lost_acks_0;
 }
 
-// A chain explains only the records with the acks of its rule. A leader that is cut off may lose a
-// thousand records with acks=1, and have no part in the loss of one with acks=all.
-checkers::Acks acks_of_loss(std::string_view rule) {
-  if (rule == checkers::anomaly::lost_acks_0) return checkers::Acks::none;
-  return rule == checkers::anomaly::lost_acks_1 ? checkers::Acks::leader : checkers::Acks::all;
+bool is_of_quorum(const checkers::Finding& finding) {
+  const std::string_view checker = checkers::rule_of(finding.anomaly).checker;
+  return finding.subject.empty() && (checker == "quorum" || checker == "metadata");
 }
 
-// Returns the part of the impact that is about `acks`, or nothing if no such record is lost.
-std::string loss_text(checkers::Impact impact, checkers::Acks acks) {
-  using enum checkers::Acks;
-  const bool has_weaker = impact.acks_1.records > 0 || impact.acks_0.lost > 0;
-  if (acks != all) impact.acks_all.lost = 0;
-  if (acks != leader) impact.acks_1 = {};
-  if (acks != none) impact.acks_0 = {};
-  impact.by_share_groups = {};
-  if (impact.lost_by_logs() == 0) return {};
-  if (acks != all || !has_weaker) return impact_text(impact);
-  return checkers::impact_text({.acks_all = impact.acks_all}) + " (acks=all)";
+// An offset is a position only in the log that its finding is about.
+reports::ReportSubject subject_of_finding(const checkers::Finding& finding,
+                                          const checkers::LogHistory& history, Subject of) {
+  reports::ReportSubject subject{.of = std::move(of), .group = reports::group_of(finding)};
+  const std::int64_t offset = reports::record_of(finding, history);
+  if (offset != checkers::no_offset && (!finding.subject.empty() || is_of_quorum(finding)))
+    subject.offset = offset;
+  // The first entry is the empty group name.
+  if (finding.variant == group_behind && history.groups.size() == 2)
+    subject.group = history.groups.back();
+  return subject;
 }
 
-// The chain of a plain loss ends in a total, so it follows the partition that has lost most. But a
-// loss may have no step, as when a transaction is wrongly aborted. The chain then stays with the
-// finding's record, whose trail shows the abort.
-void follow_largest_loss(Violation& violation, const checkers::Finding& finding,
-                         const RunResult& result) {
-  const checkers::Acks acks = acks_of_loss(finding.anomaly);
+// The chain of a loss ends in a total, so it has the steps that have lost most. What happens after
+// the last of them has caused none.
+void add_losses(Violation& violation, const checkers::Finding& finding, const RunResult& result,
+                std::span<const RunEvent> events) {
+  const checkers::Acks acks = reports::acks_of_loss(finding.anomaly);
   if (violation.root && checkers::is_loss(violation.root->kind) &&
-      acks_of_loss(violation.root->kind) != acks)
+      reports::acks_of_loss(violation.root->kind) != acks)
     violation.root.reset();
 
-  for (const LossStep& step : violation.losses)
+  violation.losses = loss_steps(result, events, acks, violation.subject);
+  violation.complete_at = gone_at(result, events, violation.subject);
+  if (violation.complete_at) {
+    if (const RunEvent* election =
+            election_without(events, violation.subject, *violation.complete_at))
+      violation.losses.push_back({.event = *election, .has_subject = true});
+  }
+  for (const LossStep& step : violation.losses) {
     violation.at = std::max(violation.at, step.event.at);
-  const std::optional<PartitionLoss> largest = largest_loss(result, acks);
-  if (!largest || largest->partition == finding.subject) return;
-  const auto step = std::ranges::find_if(violation.losses, [&](const LossStep& one) {
-    return one.event.is_about(largest->partition);
-  });
-  const bool has_step = step != violation.losses.end();
-  // A record with acks=0 has no offset, and so no trail to stay with.
-  if (!has_step && acks != checkers::Acks::none) return;
+    if (violation.complete_at)
+      violation.complete_at = std::max(*violation.complete_at, step.event.at);
+  }
+}
 
-  violation.subjects = {largest->partition};
-  violation.from = has_step ? step->since : largest->since;
-  violation.at = std::max(violation.at, violation.from);
-  violation.offset.reset();
-  violation.root.reset();
+// A file matters if its log does. A file outside the folders of partitions is the quorum's.
+void add_files(Violation& violation, std::span<const RunEvent> events) {
+  std::set<Subject> files;
+  for (const RunEvent& event : events) {
+    if (event.role != RunEvent::Role::lost_file) continue;
+    const std::string& path = event.subjects.front().name;
+    const std::string folder = path.substr(0, path.find('/'));
+    const Subject owner =
+        parse_partition_directory(folder) ? about::partition(folder) : about::quorum();
+    const bool matters = std::ranges::any_of(violation.interests, [&](const Interest& interest) {
+      return interest.least <= event.weight && owner.overlaps(interest.subject);
+    });
+    if (matters) files.insert(event.subjects.front());
+  }
+  for (const Subject& file : files) violation.interests.push_back({file});
 }
 
 }  // namespace
@@ -293,12 +309,10 @@ Violation KafkaExplainer::violation_of(const checkers::Finding& finding,
         finding.subject.name + " took no write for " + in_seconds(violation.at - violation.from);
 
   // The other loss rules keep their own sentences, which explain why the record had to be retained.
-  if (const std::string total = loss_text(result.log.impact, acks_of_loss(finding.anomaly));
+  if (const std::string total = reports::rule_loss_text(finding.anomaly, result.log.impact);
       is_plain_loss(finding.anomaly) && !total.empty())
     violation.text = total;
-  if (const std::int64_t offset = reports::record_of(finding, result.history);
-      offset != checkers::no_offset)
-    violation.offset = offset;
+  violation.subject = subject_of_finding(finding, result.history, violation.subject.of);
   return violation;
 }
 
@@ -307,8 +321,11 @@ void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& 
                                  const RunResult& result, std::span<const RunEvent> events) const {
   const checkers::Rule& rule = checkers::rule_of(finding.anomaly);
   if (is_plain_loss(finding.anomaly) || finding.anomaly == checkers::anomaly::unseen)
-    violation.losses = loss_steps(result, events, acks_of_loss(finding.anomaly));
-  if (is_plain_loss(finding.anomaly)) follow_largest_loss(violation, finding, result);
+    add_losses(violation, finding, result, events);
+  if (finding.anomaly == checkers::anomaly::transaction_overdue) {
+    const std::string open = partition_of_open_transaction(events, violation.at);
+    if (!open.empty()) violation.subject = {about::partition(open)};
+  }
 
   const std::optional<Subject> partition = first_like(violation.subjects, about::partition());
   const std::optional<Subject> group = first_like(finding.also_about, about::group());
@@ -318,8 +335,7 @@ void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& 
   };
 
   const bool is_safety_rule = rule.severity == checkers::Severity::safety;
-  const bool of_quorum =
-      finding.subject.empty() && (rule.checker == "quorum" || rule.checker == "metadata");
+  const bool of_quorum = is_of_quorum(finding);
   const bool concerns_all_groups = finding.anomaly == checkers::anomaly::coordinator_differs;
   const bool concerns_coordinator = group || transaction || concerns_all_groups ||
 
@@ -348,6 +364,7 @@ void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& 
        transaction.value_or(about::transaction()));
   want(group || concerns_all_groups || (!concerns_coordinator && !is_safety_rule),
        group.value_or(about::group()));
+  add_files(violation, events);
 }
 
 }  // namespace faultline::harness

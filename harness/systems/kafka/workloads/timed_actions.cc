@@ -49,22 +49,32 @@ class ActionLoad {
 
   void perform(const TimedAction& action, ActionOutcome& outcome) {
     if (!rest(after(state_.run.began(), action.at) - state_.now())) return;
-    while (!state_.stopping) {
+    if (!state_.stopping) tell(action, "an operator " + action_text(action));
+    for (bool is_repeated = false; !state_.stopping; is_repeated = true) {
       const ClientResult<> result = attempt(action);
+      if (result && is_repeated) tell(action, "the operator's repeated request succeeded");
       if (result) return note_done(action, outcome);
       state_.check_error(node_, result.error());
       outcome.last_error = to_string(result.error());
       const bool may_pass = result.error().retriable() || result.error().is_transport();
+      if (!is_repeated || !may_pass)
+        tell(action, "the operator's request failed: " + outcome.last_error);
       if (!may_pass || !rest(retry_pause)) return;
     }
   }
 
+  // An action is recorded when it is sent, because its effects precede its response.
+  void tell(const TimedAction& action, std::string text) const {
+    std::vector subjects{action_subject(std::string(name_of(action.kind)))};
+    if (!action.partition.empty()) subjects.emplace_back(partition_of(action));
+    state_.run.events.add({.kind = "action." + std::string(name_of(action.kind)),
+                           .text = std::move(text),
+                           .subjects = std::move(subjects),
+                           .role = RunEvent::Role::fault});
+  }
+
   void note_done(const TimedAction& action, ActionOutcome& outcome) {
     outcome.is_done = true;
-    // A causal chain shows an action as it shows a fault, because both come from outside.
-    state_.run.events.add({.kind = "action." + std::string(name_of(action.kind)),
-                           .text = "an operator " + action_text(action),
-                           .role = RunEvent::Role::fault});
     if (!action.name.empty()) state_.run.announce(action.name);
     if (action.kind == ActionKind::reassign) await_move(partition_of(action), outcome);
   }

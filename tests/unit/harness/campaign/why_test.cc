@@ -144,9 +144,10 @@ TEST_CASE("why: a lost write is decided by the power loss, and needs none of the
   CHECK(needs == std::vector{needless, needless, necessary, necessary, needless, necessary});
   std::string chain;
   for (const reports::Cause& cause : found.chain) chain += cause.text + "; ";
-  CHECK_THAT(chain, Catch::Matchers::Matches(
-                        "broker-0 lost power with \\d+ records of orders-0 unsynced; "
-                        "[^;]* may lack records; broker-0 came back without .* lost; "));
+  CHECK_THAT(chain,
+             Catch::Matchers::Matches("broker-0 lost power with \\d+ records of orders-0 unsynced; "
+                                      "([^;]* the file orders-0/[^;]*; )+[^;]* may lack records; "
+                                      "broker-0 came back without .* lost; "));
 }
 
 TEST_CASE("why: of two interchangeable faults, neither is necessary alone, but one is needed") {
