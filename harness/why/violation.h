@@ -57,7 +57,7 @@ struct Violation {
   std::vector<reports::Sequence> sequences{};
   std::vector<reports::CauseGroup> groups{};
   std::vector<CodeLeads> leads{};  // One for each group.
-  /// When the harm was complete, if that is known. The violation may be detected much later, but
+  /// When the impact was complete, if that is known. The violation may be detected much later, but
   /// nothing in between is a cause.
   std::optional<Time> complete_at{};
   std::vector<RunEvent> witness{};  // The client operations that the chain always includes.

@@ -210,7 +210,7 @@ def check_chain(report):
     for at, text in zip(times, shown):
         assert f"{at / SECOND:.9f}".startswith(text), (at, text)
 
-    # No fault is a cause once the last replica has dropped the record, and the other losses are over.
+    # No fault is a cause after the last replica has dropped the record, and all other losses.
     log = report.diagram["log"]
     losses = [step["at_ns"] // 1000 for step in steps if step.get("records_lost")]
     if losses and log["offsets"]:

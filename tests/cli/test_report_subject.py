@@ -1,4 +1,4 @@
-"""A report tells one story, and the files beside it confirm every name and number of it."""
+"""A report has one subject, and the files beside it confirm every name and number of it."""
 
 import os
 import pathlib
@@ -17,7 +17,7 @@ BROKERS_MAX = 12
 SEEDS_AT_EACH_SIZE = 4
 SEEDS_AS_WRITTEN = 400
 # Another seed gives other sizes, and another sample.
-SEED = int(os.environ.get("FAULTLINE_STORY_SEED", "137"))
+SEED = int(os.environ.get("FAULTLINE_REPORT_SEED", "137"))
 
 BUGS = {bug.name: bug for bug in all_known_bugs()}
 OTHER_BUGS = sorted(
