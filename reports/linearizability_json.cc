@@ -31,6 +31,9 @@ Json linearizability_json(const linearizability::Result& result) {
   if (result.outcome != Outcome::invalid) return json;
 
   json["text"] = result.text;
+  if (result.overwritten)
+    json["overwritten"] = {{"value", result.overwritten->value},
+                           {"by", result.overwritten->writer.source}};
   json["minimal"] = result.minimal;
   json["left_out"] = result.witness_left_out;
   json["witness"] = Json::array();

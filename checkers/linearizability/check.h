@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "checkers/linearizability/model.h"
+#include "checkers/linearizability/overwritten.h"
 #include "checkers/linearizability/result.h"
 #include "checkers/linearizability/search.h"
 #include "checkers/linearizability/transitions.h"
@@ -37,6 +38,9 @@ struct OperationText {
 
 /// Sets the text of an invalid result, from its witness.
 void explain(Result& result);
+
+/// A witness with more operations would be too long to be useful.
+inline constexpr std::size_t witness_operations_max = 100;
 
 /// Trims an overlong witness to its latest operations.
 void keep_latest(Result& result);
@@ -96,6 +100,9 @@ class Checker {
           if (!budget.spend(all.size(), 0)) return {.outcome = Outcome::unknown};
           if (decision && decision->valid) return {};
           decided = decision.has_value();
+          // An order of so many operations would add nothing to the cause.
+          if (decided && !decision->cause.empty() && items.size() > witness_operations_max)
+            return {.outcome = Outcome::invalid};
         }
       }
 
@@ -207,7 +214,7 @@ class Checker {
         const std::vector<Item> plain = refined(items);
         if (const std::optional<Decision> decision = model_.decide(operations_, plain)) {
           if (result_.algorithm.empty()) result_.algorithm = decision->algorithm;
-          if (!decision->valid) fail_fast(items, plain, decision->suspects);
+          if (!decision->valid) fail_fast(items, plain, *decision);
           return true;
         }
       }
@@ -225,7 +232,10 @@ class Checker {
       result_.linearization.clear();
       keep_order(items, result);
       result_.stuck = items[result.stuck].index;
-      fail(shrink_items(items), std::move(result), checker);
+      std::vector<ShrinkItem> suspects = shrink_items(items);
+      cut_after_stuck(suspects, result);
+      fail(std::move(suspects), std::move(result), checker);
+      describe_failure();
     } else if (result.outcome == Outcome::unknown) {
       if (budget_.share_is_up()) return false;
       if (result_.outcome == Outcome::valid) give_up(items, result);
@@ -251,9 +261,9 @@ class Checker {
   // A fast path finds the operations that contradict each other, and the search then explains the
   // contradiction.
   void fail_fast(std::span<const Item> items, std::span<const Item> refined_items,
-                 std::span<const std::uint32_t> suspects) {
+                 const Decision& decision) {
     std::vector<bool> suspected(operations_.size(), false);
-    for (const std::uint32_t i : suspects) suspected[refined_items[i].index] = true;
+    for (const std::uint32_t i : decision.suspects) suspected[refined_items[i].index] = true;
     std::vector<Item> few;
     std::copy_if(items.begin(), items.end(), std::back_inserter(few),
                  [&](const Item& item) { return suspected[item.index]; });
@@ -266,7 +276,21 @@ class Checker {
 
     result_.linearization.clear();
     if (result.stuck != no_event) result_.stuck = few[result.stuck].index;
-    fail(shrink_items(few), std::move(result), checker);
+    std::vector<ShrinkItem> suspects = shrink_items(few);
+    if (!decision.needs_later_suspects) cut_after_stuck(suspects, result);
+    fail(std::move(suspects), std::move(result), checker);
+    if (decision.stuck != no_event) add_cause(refined_items[decision.stuck].index, decision.cause);
+    describe_failure();
+  }
+
+  // The cause is left out if shrinking has led to another violation.
+  void add_cause(std::uint32_t stuck, const checkers::Sentence& cause) {
+    const auto named = std::ranges::find(result_.witness, stuck, &WitnessOperation::index);
+    if (named == result_.witness.end()) return;
+    if (!named->stuck && std::ranges::any_of(result_.witness, &WitnessOperation::stuck)) return;
+    named->stuck = true;
+    result_.stuck = stuck;
+    result_.cause = to_text(cause, options_.names);
   }
 
   std::vector<ShrinkItem> shrink_items(std::span<const Item> items) const {
@@ -315,30 +339,59 @@ class Checker {
     Budget budget(options_, options_.witness_steps);
     const Shrunk shrunk = shrink(std::move(items), std::move(result), checker, budget);
     result_.minimal = shrunk.minimal;
-    for (const ShrinkItem& item : shrunk.items) add_to_witness(item.item);
+    std::vector<Item> kept;
+    for (const ShrinkItem& item : shrunk.items) {
+      kept.push_back(item.item);
+      result_.witness.push_back(witness_operation(item.item.index));
+    }
 
-    std::uint32_t index = 0;
+    std::vector<std::uint32_t> order;
     for (const std::uint32_t i : shrunk.result.order) {
       result_.witness[i].placed = true;
-      result_.witness[i].position = index++;
+      result_.witness[i].position = static_cast<std::uint32_t>(order.size());
+      order.push_back(kept[i].index);
     }
-    if (shrunk.result.stuck != no_event) result_.witness[shrunk.result.stuck].stuck = true;
+    if (shrunk.result.stuck != no_event) {
+      result_.witness[shrunk.result.stuck].stuck = true;
+      explain_stale_read(order, kept[shrunk.result.stuck].index);
+    }
+    result_.object = object_of(kept);
 
-    result_.object = object_of(std::span(&shrunk.items.front().item, 1));
+    // An indefinite operation that cannot matter proves nothing.
+    std::vector<bool> matters(operations_.size(), false);
+    for (const Item& item : refined(kept)) matters[item.index] = true;
+    std::erase_if(result_.witness, [&](const auto& one) { return !matters[one.index]; });
+  }
+
+  // The witness may have lost the write of the stale value. The order before shrinking has it.
+  void explain_stale_read([[maybe_unused]] std::span<const std::uint32_t> order,
+                          [[maybe_unused]] std::uint32_t reader) {
+    if constexpr (NamesStaleValues<M>) {
+      std::optional<Overwrite> found = find_overwrite(model_, operations_, order, reader);
+      if (!found && result_.stuck == reader)
+        found = find_overwrite(model_, operations_, result_.linearization, reader);
+      if (!found) return;
+      result_.overwritten = {to_text(found->value, options_.names),
+                             witness_operation(found->writer)};
+      if constexpr (Foreseeing<M>)
+        result_.overwritten->is_append = !model_.resets(operations_[found->writer].input);
+    }
+  }
+
+  void describe_failure() {
     explain(result_);
     keep_latest(result_);
   }
 
-  void add_to_witness(const Item& item) {
-    const Op& operation = operations_[item.index];
-    result_.witness.push_back(
-        {.index = item.index,
-         .source = operation.source,
-         .process = operation.process,
-         .invoke_index = operation.invoke_index,
-         .completion_index = operation.ok() ? operation.completion_index : no_event,
-         .indefinite = !operation.ok(),
-         .text = OperationText{options_}.of(model_, operation)});
+  WitnessOperation witness_operation(std::uint32_t index) const {
+    const Op& operation = operations_[index];
+    return {.index = index,
+            .source = operation.source,
+            .process = operation.process,
+            .invoke_index = operation.invoke_index,
+            .completion_index = operation.ok() ? operation.completion_index : no_event,
+            .indefinite = !operation.ok(),
+            .text = OperationText{options_}.of(model_, operation)};
   }
 
   /// Returns the object's name for reports, or an empty string if the history has a single unnamed

@@ -22,7 +22,7 @@
 // that the input addresses.
 //
 //
-// Four more members are optional. Each makes the search faster, and exponentially so where many
+// Six more members are optional. Each makes the search faster, and exponentially so where many
 // operations are indefinite:
 //
 // - partition(input) -> integer: Operations with different keys are on different objects, and each
@@ -33,6 +33,10 @@
 // - blind(input) -> bool: Returns true if the output says nothing about the state, as for a write.
 // - hash_input(input) and hash_output(output), with == on both types: The search then distinguishes
 //   equal operations only by their times.
+// - only_in(input) -> optional<State>: Returns the only state that the operation can change.
+// - idempotent(input) -> bool: Returns true if repeating such operations, in any order, reaches
+// only
+//   finitely many states. The search can then refute a history without counting them.
 //
 // Further optional members help with long histories:
 //
@@ -47,6 +51,9 @@
 //   smaller.
 // - settles(operation) and always_possible(operation): These identify the operations after which
 //   the past does not matter, also to make witnesses smaller.
+// - stale_value(state, read) -> Sentence: Names the value that `read` returned and `state` no
+// longer
+//   has, for the explanation. An empty sentence means that `read` returned no such value.
 #pragma once
 
 #include <concepts>
@@ -58,6 +65,7 @@
 #include <vector>
 
 #include "checkers/linearizability/operation.h"
+#include "checkers/sentence.h"
 
 namespace faultline::linearizability {
 
@@ -70,6 +78,12 @@ struct Item {
   /// True if the operation never completed, but another operation proves that it took effect.
   /// `completion` is then taken from that other operation.
   bool bounded = false;
+  /// If this is not no_event, the index of an operation whose effect no result can tell from this
+  /// one's. Both are indefinite, and the search treats them as equal.
+  std::uint32_t like = no_event;
+  /// After this event, no result can tell the indefinite operation from the others whose event has
+  /// passed. Requires: no other indefinite operation has the same input.
+  std::uint32_t distinct_until = no_event;
 
   bool optional() const { return completion == no_event; }
 };
@@ -135,12 +149,35 @@ concept Foreseeing = requires(const M& model, const typename M::State& state,
   { model.out_of_reach(state, input, output) } -> std::same_as<bool>;
 };
 
+template <class M>
+concept Guarded = requires(const M& model, const typename M::Input& input) {
+  { model.only_in(input) } -> std::same_as<std::optional<typename M::State>>;
+};
+
+template <class M>
+concept KnowsIdempotent = requires(const M& model, const typename M::Input& input) {
+  { model.idempotent(input) } -> std::same_as<bool>;
+};
+
+template <class M>
+concept NamesStaleValues =
+    Model<M> && KnowsObservers<M> &&
+    requires(const M& model, const typename M::State& state, const OperationOf<M>& read) {
+      { model.stale_value(state, read) } -> std::same_as<checkers::Sentence>;
+    };
+
 /// The result of an algorithm that needs no search.
 struct Decision {
   std::string_view algorithm;
   bool valid = true;
   /// If `valid` is false, the indices of a subset of items that is invalid on its own.
   std::vector<std::uint32_t> suspects{};
+  /// The suspect that fits nowhere, and why, if the algorithm can tell.
+  std::uint32_t stuck = no_event;
+  checkers::Sentence cause{};
+  /// True if the suspects that began after the violation are part of its proof. A later take of a
+  /// value shows that no indefinite take had removed it.
+  bool needs_later_suspects = false;
 };
 
 template <class M>

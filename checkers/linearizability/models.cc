@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 #include <unordered_map>
 
 #include "checkers/flat_index.h"
@@ -38,6 +39,14 @@ bool Register::observes(const RegisterInput& input, const RegisterOutput* output
 
 bool Register::blind(const RegisterInput& input) const {
   return input.kind == RegisterInput::Kind::write;
+}
+
+std::optional<Value> Register::only_in(const RegisterInput& input) const {
+  return input.kind == RegisterInput::Kind::cas ? std::optional(input.expected) : std::nullopt;
+}
+
+Sentence Register::stale_value(const Value&, const RegisterOperation& read) const {
+  return read.input.kind == RegisterInput::Kind::read ? value_text(read.output.value) : Sentence();
 }
 
 std::uint64_t Register::hash_input(const RegisterInput& input) const {
@@ -141,6 +150,16 @@ std::vector<std::uint64_t> MultiRegister::groups(
   return groups;
 }
 
+Sentence MultiRegister::stale_value(const Registers& state,
+                                    const MultiRegisterOperation& read) const {
+  for (const auto& [access, value] : std::views::zip(read.input.accesses, read.output.values)) {
+    const MultiRegisterOutput alone{{value}};
+    if (!apply(state, {{access}}, &alone))
+      return say("{} for {}", value_text(value), checkers::part::Key{access.key});
+  }
+  return {};
+}
+
 std::size_t MultiRegister::bytes(const Registers& state) const {
   return state.capacity() * sizeof(state[0]);
 }
@@ -206,6 +225,10 @@ bool Kv::out_of_reach(const std::string& state, const KvInput&, const KvOutput& 
   return !output.value.starts_with(state);
 }
 
+Sentence Kv::stale_value(const std::string&, const KvOperation& read) const {
+  return shortened(read.output.value);
+}
+
 std::size_t Kv::bytes(const std::string& state) const { return state.capacity(); }
 
 std::uint64_t Kv::hash_input(const KvInput& input) const {
@@ -244,6 +267,11 @@ std::uint64_t Mutex::hash(const State& state) const {
 
 bool Mutex::observes(const MutexInput&, const MutexOutput* output) const {
   return output != nullptr && !output->granted;
+}
+
+std::optional<Mutex::State> Mutex::only_in(const MutexInput& input) const {
+  if (input.kind == MutexInput::Kind::acquire) return std::make_optional<State>();
+  return std::make_optional<State>(check_owner ? input.owner : 0);
 }
 
 std::uint64_t Mutex::hash_input(const MutexInput& input) const {

@@ -80,6 +80,10 @@ struct Register {
   std::optional<Decision> decide(std::span<const Operation<Input, Output>> operations,
                                  std::span<const Item> items) const;
   bool touched(const Operation<Input, Output>& operation, std::vector<std::int64_t>& values) const;
+  void refine(std::span<const Operation<Input, Output>> operations, std::vector<Item>& items) const;
+  std::optional<State> only_in(const Input& input) const;
+  bool idempotent(const Input&) const { return true; }
+  Sentence stale_value(const State& state, const Operation<Input, Output>& read) const;
 };
 
 // --- several registers, read and written together ------------------------------------------------
@@ -117,6 +121,9 @@ struct MultiRegister {
   std::size_t bytes(const State& state) const;
   std::uint64_t hash_input(const Input& input) const;
   std::uint64_t hash_output(const Output& output) const;
+  void refine(std::span<const Operation<Input, Output>> operations, std::vector<Item>& items) const;
+  bool idempotent(const Input&) const { return true; }
+  Sentence stale_value(const State& state, const Operation<Input, Output>& read) const;
 };
 
 // --- key-value store of texts --------------------------------------------------------------------
@@ -154,6 +161,9 @@ struct Kv {
   bool out_of_reach(const State& state, const Input& input, const Output& output) const;
   bool settles(const Operation<Input, Output>& operation) const;
   bool always_possible(const Operation<Input, Output>& operation) const;
+  void refine(std::span<const Operation<Input, Output>> operations, std::vector<Item>& items) const;
+  bool idempotent(const Input& input) const { return resets(input); }
+  Sentence stale_value(const State& state, const Operation<Input, Output>& read) const;
 };
 
 // --- mutex ---------------------------------------------------------------------------------------
@@ -187,6 +197,9 @@ struct Mutex {
   std::uint64_t partition(const Input& input) const { return input.key; }
   std::uint64_t hash_input(const Input& input) const;
   std::uint64_t hash_output(const Output& output) const;
+  void refine(std::span<const Operation<Input, Output>> operations, std::vector<Item>& items) const;
+  std::optional<State> only_in(const Input& input) const;
+  bool idempotent(const Input&) const { return true; }
 };
 
 // --- set -----------------------------------------------------------------------------------------
@@ -226,6 +239,8 @@ struct Set {
   bool touched(const Operation<Input, Output>& operation, std::vector<std::int64_t>& values) const;
   bool settles(const Operation<Input, Output>& operation) const;
   bool always_possible(const Operation<Input, Output>& operation) const;
+  void refine(std::span<const Operation<Input, Output>> operations, std::vector<Item>& items) const;
+  bool idempotent(const Input&) const { return true; }
 };
 
 // --- queue and stack -----------------------------------------------------------------------------
@@ -369,6 +384,7 @@ struct Znodes {
   bool touched(const Operation<Input, Output>& operation, std::vector<std::int64_t>& values) const;
   bool settles(const Operation<Input, Output>& operation) const;
   bool always_possible(const Operation<Input, Output>& operation) const;
+  void refine(std::span<const Operation<Input, Output>> operations, std::vector<Item>& items) const;
 };
 
 using RegisterOperation = Operation<RegisterInput, RegisterOutput>;

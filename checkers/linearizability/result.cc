@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/names/printable.h"
 #include "checkers/linearizability/check.h"
 
 namespace faultline::linearizability {
@@ -22,8 +23,10 @@ const WitnessOperation* last_placed(const Result& result) {
   return last;
 }
 
-// A witness with more operations would be too long to be useful.
-constexpr std::size_t witness_operations_max = 100;
+std::string overwritten_text(const Overwritten& overwritten, std::string_view writer) {
+  return fmt::format("it returned {}, which {} had {}", overwritten.value, writer,
+                     overwritten.is_append ? "appended to" : "overwritten");
+}
 
 }  // namespace
 
@@ -48,6 +51,19 @@ void explain(Result& result) {
 
   result.text = fmt::format("{}{}, events {} to {}, fits nowhere", name_of(*stuck), where,
                             stuck->invoke_index, stuck->completion_index);
+  if (result.overwritten) {
+    const WitnessOperation& writer = result.overwritten->writer;
+    result.text +=
+        fmt::format(": {} (process {}: {})",
+                    overwritten_text(*result.overwritten, fmt::format("op {}", writer.source)),
+                    writer.process, writer.text);
+    return;
+  }
+  if (!result.cause.empty()) {
+    result.text += ": " + result.cause;
+    return;
+  }
+
   const WitnessOperation* last = last_placed(result);
   if (last == nullptr) {
     result.text += ": nothing that began before it ended makes this result possible";
@@ -89,15 +105,25 @@ checkers::Verdict to_verdict(const Result& result, bool tolerated, const checker
   if (verdict.findings.empty() || names.processes.empty() || result.witness.size() > short_witness)
     return verdict;
 
+  const auto named = [&](const WitnessOperation& operation) {
+    return "'" + operation.text + "' of " + names.process(operation.process);
+  };
   std::string stuck;
   std::string others;
   for (const WitnessOperation& operation : result.witness) {
-    const std::string text = "'" + operation.text + "' of " + names.process(operation.process);
-    if (operation.stuck) stuck = text;
-    if (!operation.stuck) others += (others.empty() ? "" : ", ") + text;
+    if (operation.stuck) stuck = named(operation);
+    if (!operation.stuck) others += (others.empty() ? "" : ", ") + named(operation);
   }
-  if (!stuck.empty() && !others.empty())
-    verdict.findings.front().sentence = stuck + " is impossible in every order with " + others;
+  if (stuck.empty() || others.empty()) return verdict;
+
+  std::string text = stuck + " is impossible";
+  if (result.overwritten) {
+    text += ": " + overwritten_text(*result.overwritten, named(result.overwritten->writer));
+  } else {
+    text += " in every order with " + others;
+    if (!result.cause.empty()) text += ": " + result.cause;
+  }
+  verdict.findings.front().sentence = text;
   return verdict;
 }
 
@@ -112,7 +138,7 @@ std::string witness_text(const Result& result, std::size_t lines_max) {
     const std::string end =
         operation.indefinite ? "never ended" : fmt::format("event {}", operation.completion_index);
     text += fmt::format("{} event {:>6} to {:<12} {}{}\n", operation.stuck ? '>' : ' ',
-                        operation.invoke_index, end, name_of(operation),
+                        operation.invoke_index, end, printable(name_of(operation)),
                         operation.placed ? fmt::format("  [{}]", operation.position + 1) : "");
   }
   return text;

@@ -49,6 +49,13 @@ struct WitnessOperation {
   std::string text;    // A description such as "write 3" or "read -> 4".
 };
 
+/// The reason why the stuck operation is a stale read.
+struct Overwritten {
+  std::string value;  // What the read returned.
+  WitnessOperation writer;
+  bool is_append = false;  // Whether the writer only extended the value.
+};
+
 struct Result {
   using Verdict = checkers::Verdict;
 
@@ -73,7 +80,9 @@ struct Result {
   bool minimal = false;
   /// The number of earliest operations that were omitted from a very large witness.
   std::size_t witness_left_out = 0;
-  std::string text;  // One or two sentences that say which operation cannot be ordered, and why.
+  std::optional<Overwritten> overwritten;
+  std::string cause;  // The rule that the stuck operation breaks, if a fast path has named one.
+  std::string text;   // One or two sentences that say which operation cannot be ordered, and why.
 
   std::uint64_t operations = 0;
   std::uint64_t indefinite = 0;

@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <queue>
 #include <tuple>
 #include <utility>
 
 #include "base/random.h"
 #include "checkers/flat_index.h"
+#include "checkers/linearizability/indefinite_pool.h"
 
 namespace faultline::linearizability {
 
@@ -62,7 +64,7 @@ class UsedLists {
 
     ++mark_;
     missing_.clear();
-    while (a != b) {
+    for (; a != b; ++walked_) {
       if (nodes_[b].length >= nodes_[a].length) {
         marks_[nodes_[b].operation] = mark_;
         b = nodes_[b].parent;
@@ -75,6 +77,9 @@ class UsedLists {
                        [&](std::uint32_t operation) { return marks_[operation] == mark_; });
   }
 
+  // Returns the work of contains() since the last call. Short walks cost nothing.
+  std::uint64_t take_steps() { return std::exchange(walked_, 0) / nodes_per_step; }
+
   std::size_t bytes() const { return nodes_.capacity() * sizeof(Node); }
 
  private:
@@ -84,6 +89,9 @@ class UsedLists {
     std::uint32_t length;
   };
 
+  static constexpr std::uint64_t nodes_per_step = 32;
+
+  std::uint64_t walked_ = 0;
   std::vector<std::uint64_t> marks_;
   std::uint64_t mark_ = 0;
   std::vector<std::uint32_t> missing_;
@@ -158,13 +166,18 @@ class Visited {
   FlatIndex index_;
 };
 
+// How often a search may use an idempotent indefinite operation.
+enum class Uses : std::uint8_t { once, unlimited };
+
 class Search {
  public:
-  Search(std::span<const SearchOperation> operations, Stepper& stepper, Budget& budget)
+  Search(std::span<const SearchOperation> operations, Stepper& stepper, Budget& budget, Uses uses)
       : operations_(operations),
         count_(static_cast<std::uint32_t>(operations.size())),
         stepper_(stepper),
         budget_(budget),
+        uses_(uses),
+        pool_(operations),
         placed_(operations.size(), false),
         predecessor_(operations.size(), no_row),
         slot_(operations.size(), 0),
@@ -177,9 +190,12 @@ class Search {
     visited_ = Visited(slots_.size());
   }
 
-  SearchOutcome run() && {
-    SearchOutcome result;
-    result.outcome = explore();
+  // Continues for about `steps` steps, and returns nothing if the search has not ended by then.
+  // `other_bytes` is the memory of another search that counts towards the same limit.
+  std::optional<SearchOutcome> run(std::uint64_t steps, std::size_t other_bytes) {
+    const std::optional<Outcome> outcome = explore(steps, other_bytes);
+    if (!outcome) return std::nullopt;
+    SearchOutcome result{.outcome = *outcome};
     if (result.outcome != checkers::Verdict::Outcome::valid) {
       result.stuck = completions_[best_reach_];
       result.order = order_of(best_trail_);
@@ -190,49 +206,58 @@ class Search {
     return result;
   }
 
+  std::size_t bytes() const {
+    return visited_.bytes() + used_lists_.bytes() + frames_.capacity() * sizeof(Frame) +
+           std::size_t{count_} * bytes_per_operation;
+  }
+
  private:
   using Outcome = checkers::Verdict::Outcome;
 
-  // The lists of operations that are not ordered yet, each sorted by invocation. The list heads are
-  // stored after the operations.
-  enum List : std::uint32_t { changing, observing, indefinite, list_count };
+  // The lists of operations that must happen and are not ordered yet, each sorted by invocation.
+  // The list heads are stored after the operations.
+  enum List : std::uint32_t { changing, observing, list_count };
   // The candidates that a frame tries next: first the operation that must complete, then other
-  // operations that must happen, then indefinite operations.
-  enum class Phase : std::uint8_t { due, changing, indefinite, done };
+  // operations that must happen, then the indefinite operations after which the first one fits,
+  // then the remaining ones.
+  enum class Phase : std::uint8_t { due, changing, enabling, indefinite, done };
 
   struct Frame {
     std::uint32_t trail = 0;  // The length of the trail at this frame.
     std::uint32_t level = 0;
     std::uint32_t state = 0;
     std::uint32_t used = 0;
-    std::uint32_t cursor = 0;  // The operation that was tried last, or the list's head.
+    std::uint32_t cursor = 0;  // The operation or the group of the pool that was tried last.
     Phase phase = Phase::due;
   };
 
   // A trail entry with this flag records that an operation's completion was passed, not that the
   // operation was ordered.
   static constexpr std::uint32_t retired = std::uint32_t{1} << 31;
+  // This trail entry records a call of IndefinitePool::merge_next().
+  static constexpr std::uint32_t merged = no_row;
 
   std::uint32_t head(List list) const { return count_ + list; }
 
-  List list_of(const SearchOperation& operation) const {
-    if (operation.optional()) return indefinite;
-    return operation.observes ? observing : changing;
+  // Returns whether placing the optional operation `i` uses it up.
+  bool is_consumed(std::uint32_t i) const {
+    return uses_ == Uses::once || !operations_[i].idempotent;
   }
 
-  // Builds the three circular, doubly linked lists of unordered operations.
+  // Builds the two circular, doubly linked lists of unordered operations.
   void link() {
     next_.assign(count_ + list_count, 0);
     previous_.assign(count_ + list_count, 0);
-    std::uint32_t last[list_count] = {head(changing), head(observing), head(indefinite)};
+    std::uint32_t last[list_count] = {head(changing), head(observing)};
     for (std::uint32_t i = 0; i < count_; ++i) {
-      std::uint32_t& tail = last[list_of(operations_[i])];
+      if (operations_[i].optional()) continue;
+      std::uint32_t& tail = last[operations_[i].observes ? observing : changing];
       next_[tail] = i;
       previous_[i] = tail;
       tail = i;
     }
 
-    for (const List list : {changing, observing, indefinite}) {
+    for (const List list : {changing, observing}) {
       next_[last[list]] = head(list);
       previous_[head(list)] = last[list];
     }
@@ -250,22 +275,16 @@ class Search {
     });
   }
 
-  // Finds each operation's predecessor, which is the previous operation of the same kind.
-  // Operations that must happen are ordered by completion, and the others by invocation.
+  // Finds the predecessor of each operation that must happen, which is the operation of the same
+  // kind that completes before it.
   void find_predecessors() {
     std::uint32_t kinds = 0;
     for (const SearchOperation& operation : operations_)
       kinds = std::max(kinds, operation.kind + 1);
 
     std::vector<std::uint32_t> last(kinds, no_row);
-    const auto follow = [&](std::uint32_t i) {
+    for (const std::uint32_t i : completions_)
       predecessor_[i] = std::exchange(last[operations_[i].kind], i);
-    };
-    for (const std::uint32_t i : completions_) follow(i);
-    std::fill(last.begin(), last.end(), no_row);
-    for (std::uint32_t i = 0; i < count_; ++i) {
-      if (operations_[i].optional()) follow(i);
-    }
   }
 
   // Assigns each operation a bit from its invocation until its completion. Freed bits are reused.
@@ -290,26 +309,38 @@ class Search {
   // Appends operation `i` to the order, and records this on the trail so that undo_to() can revert
   // it.
   void place(std::uint32_t i) {
+    trail_.push_back(i);
+    if (operations_[i].optional()) {
+      if (is_consumed(i)) pool_.take(i);
+      return;
+    }
     placed_[i] = true;
     next_[previous_[i]] = next_[i];
     previous_[next_[i]] = previous_[i];
-    if (!operations_[i].optional()) slots_[slot_[i] / 64] |= bit(i);
-    trail_.push_back(i);
+    slots_[slot_[i] / 64] |= bit(i);
   }
 
   void undo_to(std::size_t length) {
     while (trail_.size() > length) {
       const std::uint32_t entry = trail_.back();
       trail_.pop_back();
+      if (entry == merged) {
+        pool_.unmerge();
+        continue;
+      }
       const std::uint32_t i = entry & ~retired;
       if ((entry & retired) != 0) {
         slots_[slot_[i] / 64] |= bit(i);
         continue;
       }
+      if (operations_[i].optional()) {
+        if (is_consumed(i)) pool_.give_back(i);
+        continue;
+      }
       placed_[i] = false;
       next_[previous_[i]] = i;
       previous_[next_[i]] = i;
-      if (!operations_[i].optional()) slots_[slot_[i] / 64] &= ~bit(i);
+      slots_[slot_[i] / 64] &= ~bit(i);
     }
     shared_ = std::min(shared_, trail_.size());
   }
@@ -334,6 +365,7 @@ class Search {
       if (!placed_[due]) break;
       slots_[slot_[due] / 64] &= ~bit(due);
       trail_.push_back(due | retired);
+      while (pool_.merge_next(end)) trail_.push_back(merged);
       ++frame.level;
     }
     frame.trail = static_cast<std::uint32_t>(trail_.size());
@@ -388,19 +420,23 @@ class Search {
         const std::uint32_t to = stepper_.step(frame.state, operations_[i].kind);
         if (to != no_state && !has_earlier_predecessor(i, frame)) return {i, to};
       }
-      frame.phase = Phase::indefinite;
-      frame.cursor = head(indefinite);
+      frame.phase = Phase::enabling;
+      frame.cursor = no_row;
     }
 
-    if (frame.phase == Phase::indefinite) {
-      while (step_cursor(frame)) {
-        const std::uint32_t i = frame.cursor;
-        const std::uint32_t to = stepper_.step(frame.state, operations_[i].kind);
-        if (to == no_state || to == frame.state) continue;
-        if (predecessor_[i] != no_row && !placed_[predecessor_[i]]) continue;
-        if (!has_definite_equivalent(i, to, frame)) return {i, to};
+    while (frame.phase != Phase::done) {
+      frame.cursor = pool_.next(frame.cursor, frame.state, horizon(frame.level));
+      if (frame.cursor == no_row) {
+        frame.phase = frame.phase == Phase::enabling ? Phase::indefinite : Phase::done;
+        continue;
       }
-      frame.phase = Phase::done;
+      ++steps_;
+      const std::uint32_t i = pool_.earliest(frame.cursor);
+      const std::uint32_t to = stepper_.step(frame.state, operations_[i].kind);
+      if (to == no_state || to == frame.state) continue;
+      const bool enables = stepper_.step(to, operations_[due].kind) != no_state;
+      if (enables != (frame.phase == Phase::enabling)) continue;
+      if (!has_definite_equivalent(i, to, frame)) return {i, to};
     }
     return {};
   }
@@ -415,14 +451,20 @@ class Search {
     return true;
   }
 
-  Outcome explore() {
-    Frame start;
-    advance(start);
-    if (start.level == completions_.size()) return Outcome::valid;
+  std::optional<Outcome> explore(std::uint64_t steps_max, std::size_t other_bytes) {
+    if (frames_.empty()) {
+      Frame start;
+      advance(start);
+      if (start.level == completions_.size()) return Outcome::valid;
+      frames_.push_back(start);
+    }
 
-    frames_.push_back(start);
-    while (!frames_.empty()) {
-      if (!budget_.spend(std::exchange(steps_, 0) + visited_.take_steps() + 1, bytes())) {
+    for (std::uint64_t spent = 0; !frames_.empty();) {
+      if (spent >= steps_max) return std::nullopt;
+      const std::uint64_t steps =
+          std::exchange(steps_, 0) + visited_.take_steps() + used_lists_.take_steps() + 1;
+      spent += steps;
+      if (!budget_.spend(steps, bytes() + stepper_.bytes() + other_bytes)) {
         keep_longest(frames_.back().level);
         return Outcome::unknown;
       }
@@ -452,7 +494,7 @@ class Search {
   Frame follow(const Frame& frame, const Move& move) {
     Frame reached{.level = frame.level, .state = move.state, .used = frame.used};
     place(move.operation);
-    if (operations_[move.operation].optional())
+    if (operations_[move.operation].optional() && is_consumed(move.operation))
       reached.used = used_lists_.with(frame.used, move.operation);
     advance(reached);
     return reached;
@@ -503,21 +545,23 @@ class Search {
   // Returns whether an unordered operation could reset the state in time to make the result of
   // `observer` possible again.
   bool can_be_reset_for(std::uint32_t observer, const Frame& frame) {
-    for (const List list : {changing, indefinite}) {
-      const std::uint32_t end = operations_[observer].completion;
-      for (std::uint32_t i = next_[head(list)]; i < count_ && operations_[i].invoke < end;
-           i = next_[i]) {
-        if (!operations_[i].resets) continue;
-        const std::uint32_t to = stepper_.step(frame.state, operations_[i].kind);
-        if (to != no_state && !stepper_.out_of_reach(to, operations_[observer].kind)) return true;
-      }
+    const auto resets_for_it = [&](std::uint32_t i) {
+      ++steps_;
+      if (!operations_[i].resets) return false;
+      const std::uint32_t to = stepper_.step(frame.state, operations_[i].kind);
+      return to != no_state && !stepper_.out_of_reach(to, operations_[observer].kind);
+    };
+
+    const std::uint32_t end = operations_[observer].completion;
+    for (std::uint32_t i = next_[head(changing)]; i < count_ && operations_[i].invoke < end;
+         i = next_[i]) {
+      if (resets_for_it(i)) return true;
+    }
+    for (std::uint32_t group = pool_.next(no_row, frame.state, end); group != no_row;
+         group = pool_.next(group, frame.state, end)) {
+      if (resets_for_it(pool_.earliest(group))) return true;
     }
     return false;
-  }
-
-  std::size_t bytes() const {
-    return visited_.bytes() + used_lists_.bytes() + stepper_.bytes() +
-           frames_.capacity() * sizeof(Frame) + std::size_t{count_} * bytes_per_operation;
   }
 
   // hopeless() looks ahead at this many observers that are not invoked yet.
@@ -529,6 +573,8 @@ class Search {
   const std::uint32_t count_;
   Stepper& stepper_;
   Budget& budget_;
+  const Uses uses_;
+  IndefinitePool pool_;
   // The operations that must happen, in order of completion. A level is an index into this list.
   std::vector<std::uint32_t> completions_;
   std::vector<std::uint32_t> next_;
@@ -553,7 +599,29 @@ class Search {
 
 SearchOutcome search(std::span<const SearchOperation> operations, Stepper& stepper,
                      Budget& budget) {
-  return Search(operations, stepper, budget).run();
+  // Most histories are decided within the first turn.
+  const std::uint64_t turn = 16 * operations.size() + 4096;
+  Search exact(operations, stepper, budget, Uses::once);
+  std::optional<SearchOutcome> result = exact.run(turn, 0);
+
+  const auto may_repeat = [](const SearchOperation& one) {
+    return one.optional() && one.idempotent;
+  };
+  if (!result && std::ranges::any_of(operations, may_repeat)) {
+    Search with_repeats(operations, stepper, budget, Uses::unlimited);
+    while (!result) {
+      const std::optional<SearchOutcome> relaxed = with_repeats.run(4 * turn, exact.bytes());
+      if (relaxed && relaxed->outcome == checkers::Verdict::Outcome::invalid) return *relaxed;
+      if (relaxed) break;
+      result = exact.run(turn, with_repeats.bytes());
+    }
+  }
+  return result ? *std::move(result) : *exact.run(Budget::no_share, 0);
+}
+
+SearchOutcome search_with_repeats(std::span<const SearchOperation> operations, Stepper& stepper,
+                                  Budget& budget) {
+  return *Search(operations, stepper, budget, Uses::unlimited).run(Budget::no_share, 0);
 }
 
 }  // namespace faultline::linearizability

@@ -7,13 +7,17 @@
 // placed as soon as they fit. A *configuration* consists of the number of completions passed, the
 // placed operations that have not completed yet, and the state. No configuration is explored twice.
 //
-// Indefinite operations never complete, so nothing forces them into the order. Three rules keep
+// Indefinite operations never complete, so nothing forces them into the order. These rules keep
 // each of them from doubling the work:
 // - Among equal indefinite operations, only the earliest is tried. None is tried if an operation
 //   that must happen has the same effect.
 // - An indefinite operation that would change nothing is not tried.
 // - A configuration is *dominated*, and is not explored, if it differs from another configuration
 //   only in having used more indefinite operations.
+// - Those that let the next completion pass are tried first, so that few are wasted.
+// - A search that takes long alternates with a second one, which may use each idempotent indefinite
+//   operation any number of times. That search has far fewer configurations. If it finds no order,
+//   there is none.
 //
 // If a state only grows (a log, or a text that is appended to), a later observing operation shows
 // early that an order is wrong. The search abandons such a configuration at once.
@@ -56,6 +60,9 @@ struct SearchOperation {
   bool observes = false;    // Whether the operation leaves every state unchanged.
   bool resets = false;      // Whether the resulting state is independent of the previous state.
   bool bounded = false;     // Whether `completion` belongs to another operation.
+  bool idempotent = false;  // See model.h.
+  std::uint32_t only_in = no_state;  // The only state that an optional operation changes, if any.
+  std::uint32_t distinct_until = no_event;  // See Item.
 
   bool optional() const { return completion == no_event; }
 };
@@ -106,5 +113,10 @@ struct SearchOutcome {
 
 /// Requires: `operations` are sorted by invocation, and no observing operation is optional.
 SearchOutcome search(std::span<const SearchOperation> operations, Stepper& stepper, Budget& budget);
+
+/// Runs only the second search. Its order may repeat indefinite operations, so `valid` proves
+/// nothing.
+SearchOutcome search_with_repeats(std::span<const SearchOperation> operations, Stepper& stepper,
+                                  Budget& budget);
 
 }  // namespace faultline::linearizability

@@ -10,49 +10,40 @@
 #include <unordered_map>
 
 #include "checkers/linearizability/models.h"
+#include "checkers/linearizability/seen.h"
 #include "checkers/linearizability/text.h"
 
 namespace faultline::linearizability {
 namespace {
 
-// The known facts about one value of one object.
-struct Seen {
-  std::uint32_t puts = 0;   // The number of puts of the value, including indefinite puts.
-  std::uint32_t takes = 0;  // The number of operations that returned the value.
-  // The earliest completion of an operation that returned the value.
-  std::uint32_t first = no_event;
-};
-
-// Drops each indefinite put whose value was never seen, if `drop_unseen` is set. If an indefinite
-// put is the only possible source of a seen value, it gets the completion of the first operation
-// that saw the value.
+// Drops each indefinite put whose value was never seen if `drop_unseen` is set, and otherwise marks
+// these puts as alike. Bounds the other indefinite puts where that is possible.
 template <class IsPut>
 void resolve_puts(std::vector<Item>& items, const std::unordered_map<Value, Seen>& values,
                   bool drop_unseen, IsPut put_value) {
+  std::uint32_t first_unseen = no_event;
   std::erase_if(items, [&](Item& item) {
     if (!item.optional()) return false;
     const std::optional<Value> value = put_value(item);
     if (!value) return false;
     const Seen& seen = values.at(*value);
-    if (seen.takes == 0) return drop_unseen;
-    if (seen.puts == 1 && seen.first > item.invoke) {
-      item.completion = seen.first;
-      item.bounded = true;
-    }
-    return false;
+    seen.bound(item);
+    if (seen.is_needed) return false;
+    if (first_unseen == no_event) first_unseen = item.index;
+    item.like = first_unseen;
+    return drop_unseen;
   });
 }
 
 void refine_queue(std::span<const QueueOperation> operations, std::vector<Item>& items) {
+  if (!has_indefinite(items)) return;
   std::unordered_map<Value, Seen> values;
   for (const Item& item : items) {
     const QueueOperation& operation = operations[item.index];
     if (operation.input.kind == QueueInput::Kind::put) {
-      ++values[operation.input.value].puts;
+      ++values[operation.input.value].sources;
     } else if (operation.ok()) {
-      Seen& seen = values[operation.output.value];
-      ++seen.takes;
-      seen.first = std::min(seen.first, item.completion);
+      values[operation.output.value].need_by(item.completion);
     }
   }
 
@@ -233,15 +224,11 @@ void Log::refine(std::span<const LogOperation> operations, std::vector<Item>& it
   for (const Item& item : items) {
     const LogOperation& operation = operations[item.index];
     if (operation.input.kind == LogInput::Kind::append) {
-      ++values[operation.input.value].puts;
+      ++values[operation.input.value].sources;
       offsets_matter |= operation.ok() && operation.output.offset != checkers::no_offset;
     } else if (operation.ok()) {
       offsets_matter |= operation.input.from > 0;
-      for (const Value value : operation.output.values) {
-        Seen& seen = values[value];
-        ++seen.takes;
-        seen.first = std::min(seen.first, item.completion);
-      }
+      for (const Value value : operation.output.values) values[value].need_by(item.completion);
     }
   }
 

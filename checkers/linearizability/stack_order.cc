@@ -1,4 +1,4 @@
-// Checks a stack in O(n log n) if each value is pushed once and all pops are known. The bound, and
+// Checks a stack in O(n log n) if each value is pushed once. The bound, and
 // the method of removing values one by one, come from Lee and Mathur, "Efficient
 // decrease-and-conquer linearizability monitoring" (arXiv:2410.04581). Abdulla et al. ("Efficient
 // linearizability monitoring", PLDI 2025) reach O(n^2) for stacks and O(n log n) for queues.
@@ -18,11 +18,19 @@
 // Runs only shrink, so it needs to yield each value only once. Among these values, the second tree
 // finds the one whose pop ends last. A third tree finds the gaps between runs, by counting the
 // values that are certainly on the stack at each moment.
+//
+// An indefinite pop may have removed a value that no pop has returned. Unlike in a queue, the order
+// in which these values must leave depends on the order of the others. So the runs of the others
+// give each such value two deadlines (stack_order.h). The history is invalid if the indefinite pops
+// are too late for the necessary deadlines, and valid if they fit in the order of either deadline.
+// Between the two, the search decides.
+#include "checkers/linearizability/stack_order.h"
+
 #include <algorithm>
 #include <bit>
 #include <limits>
-
-#include "checkers/linearizability/queue_order.h"
+#include <optional>
+#include <utility>
 
 namespace faultline::linearizability {
 namespace {
@@ -192,6 +200,7 @@ class StackOrder {
       const std::uint32_t bottom = bottoms.find(first, last, run_end);
       if (bottom == nothing) return remaining_rows(first, last);
 
+      runs_.push_back({run_begin, static_cast<std::uint32_t>(run_end), values_[bottom].take});
       bottoms.set(bottom, -1);
       taken_[bottom] = true;
       cover.add(moment(values_[bottom].put_end), moment(values_[bottom].take_begin), -1);
@@ -201,6 +210,8 @@ class StackOrder {
   }
 
   const std::vector<QueueValue>& values() const { return values_; }
+  // Returns the runs for which contradiction() has found a bottom.
+  const std::vector<StackRun>& runs() const { return runs_; }
 
  private:
   static constexpr std::int64_t latest_push = std::int64_t{1} << 32;
@@ -236,7 +247,32 @@ class StackOrder {
   // The events at which a value starts or stops being certainly on the stack.
   std::vector<std::uint32_t> moments_;
   std::vector<bool> taken_;  // Whether each value has been removed as the bottom of a run.
+  std::vector<StackRun> runs_;
 };
+
+// Makes the decision invalid unless the values, with their takes as given, fit a stack.
+std::vector<StackRun> judge_stack(const QueueValues& found, std::span<const Item> items,
+                                  Decision& decision) {
+  check_empties(found, items, decision);
+  if (!decision.valid) return {};
+
+  StackOrder order(found.values);
+  for (const std::uint32_t row : order.contradiction()) {
+    decision.valid = false;
+    suspect_value(order.values()[row], decision);
+  }
+  return order.runs();
+}
+
+bool fits_with_pops_in_order(QueueValues found, std::span<const Item> items,
+                             std::span<const PopDeadline> deadlines) {
+  std::vector<std::uint32_t> rows;
+  for (const PopDeadline& deadline : deadlines) rows.push_back(deadline.row);
+  assign_unknown_takes(rows, items, found);
+  Decision decision;
+  judge_stack(found, items, decision);
+  return decision.valid;
+}
 
 }  // namespace
 
@@ -245,17 +281,23 @@ std::optional<Decision> Stack::decide(std::span<const QueueOperation> operations
   Decision decision{.algorithm = "stack order"};
   const std::optional<QueueValues> found = collect_values(operations, items, decision);
   if (!found) return std::nullopt;
-  if (decision.valid) check_empties(*found, items, decision);
   if (!decision.valid) return decision;
-
-  StackOrder order(found->values);
-  for (const std::uint32_t row : order.contradiction()) {
-    const QueueValue& value = order.values()[row];
-    decision.valid = false;
-    decision.suspects.push_back(value.put);
-    if (value.take != no_event) decision.suspects.push_back(value.take);
+  if (found->unknown_takes.empty()) {
+    judge_stack(*found, items, decision);
+    return decision;
   }
-  return decision;
+
+  std::vector<StackRun> runs = judge_stack(only_returned(*found), items, decision);
+  if (!decision.valid) return decision;
+  std::vector<PopDeadline> deadlines = pop_deadlines(*found, items, std::move(runs));
+  std::ranges::sort(deadlines, {},
+                    [](const PopDeadline& one) { return std::pair(one.necessary, one.row); });
+  check_pop_deadlines(*found, items, deadlines, decision);
+  if (!decision.valid || fits_with_pops_in_order(*found, items, deadlines)) return decision;
+
+  std::ranges::sort(deadlines, {},
+                    [](const PopDeadline& one) { return std::pair(one.sufficient, one.row); });
+  return fits_with_pops_in_order(*found, items, deadlines) ? std::optional(decision) : std::nullopt;
 }
 
 }  // namespace faultline::linearizability

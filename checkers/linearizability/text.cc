@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "checkers/labels.h"
+
 namespace faultline::linearizability {
 namespace {
 
@@ -29,8 +31,8 @@ Sentence values_text(std::span<const Value> values) {
 
 std::string shortened(std::string_view text) {
   if (text.size() <= letters_shown) return fmt::format("\"{}\"", text);
-  return fmt::format("\"{}...{}\"", text.substr(0, letters_shown / 2),
-                     text.substr(text.size() - letters_shown / 2));
+  return fmt::format("\"{}...{}\"", text.substr(0, checkers::letter_start(text, letters_shown / 2)),
+                     text.substr(checkers::letter_start(text, text.size() - letters_shown / 2)));
 }
 
 }  // namespace faultline::linearizability

@@ -30,13 +30,20 @@ class Transitions final : public Stepper {
 
   /// Converts an item to the form that the search uses.
   SearchOperation operation(const Item& item) {
-    const Op& operation = operations_[item.index];
+    const std::uint32_t index = item.like == no_event ? item.index : item.like;
+    const Op& operation = operations_[index];
     SearchOperation result{
         .invoke = item.invoke, .completion = item.completion, .bounded = item.bounded};
+    result.distinct_until = item.distinct_until;
     result.observes = observes(operation);
     if constexpr (Foreseeing<M>) result.resets = model_.resets(operation.input);
-    result.input = input_id(item.index);
-    result.kind = kind_id(item.index, result.input);
+    if constexpr (KnowsIdempotent<M>) result.idempotent = model_.idempotent(operation.input);
+    if constexpr (Guarded<M>) {
+      auto state = item.optional() ? model_.only_in(operation.input) : std::nullopt;
+      if (state) result.only_in = state_id(*std::move(state));
+    }
+    result.input = input_id(index);
+    result.kind = kind_id(index, result.input);
     return result;
   }
 

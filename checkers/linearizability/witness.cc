@@ -25,8 +25,11 @@ class Shrinker {
       : checker_(checker), budget_(budget), best_{std::move(items), std::move(result), false} {}
 
   Shrunk run() && {
-    cut_after_stuck();
+    isolate();
     unlink();
+    // Without components, localise() removes only observers, which makes the search no shorter.
+    const auto is_whole = [](const ShrinkItem& item) { return item.component == no_component; };
+    if (std::ranges::all_of(best_.items, is_whole)) settle();
     localise();
     settle();
     sweep_all();
@@ -46,6 +49,19 @@ class Shrinker {
       while (removed && within_budget_) removed = sweep(chunk);
       if (chunk <= 1) break;
     }
+  }
+
+  // Tries to keep only the component of the stuck operation, which is cheap if that is small.
+  void isolate() {
+    if (best_.result.stuck == no_event) return;
+    const std::uint32_t component = best_.items[best_.result.stuck].component;
+    if (component == no_component) return;
+    std::vector<ShrinkItem> kept;
+    for (const ShrinkItem& item : best_.items) {
+      if (item.component == component || (item.component == no_component && !item.links))
+        kept.push_back(item);
+    }
+    if (kept.size() <= best_.items.size() / 2) try_instead(std::move(kept));
   }
 
   // Tries to remove the operations that observe all components and so tie them together. Components
@@ -75,17 +91,6 @@ class Shrinker {
       at = best_.items.size();
     }
     return any;
-  }
-
-  // Operations that began after the stuck operation had ended cannot affect it.
-  void cut_after_stuck() {
-    if (best_.result.stuck == no_event) return;
-    const std::uint32_t end = best_.items[best_.result.stuck].item.completion;
-    std::vector<ShrinkItem> kept;
-    for (const ShrinkItem& item : best_.items) {
-      if (item.item.invoke < end) kept.push_back(item);
-    }
-    if (kept.size() < best_.items.size()) try_instead(std::move(kept));
   }
 
   // Returns the removable units, latest first.
@@ -198,6 +203,12 @@ std::optional<std::vector<ShrinkItem>> settled_at(std::span<const ShrinkItem> it
 Shrunk shrink(std::vector<ShrinkItem> items, SearchOutcome result, OrderChecker& checker,
               Budget& budget) {
   return Shrinker(std::move(items), std::move(result), checker, budget).run();
+}
+
+void cut_after_stuck(std::vector<ShrinkItem>& items, const SearchOutcome& result) {
+  if (result.stuck == no_event) return;
+  const std::uint32_t end = items[result.stuck].item.completion;
+  std::erase_if(items, [&](const ShrinkItem& item) { return item.item.invoke >= end; });
 }
 
 void assign_components(std::span<ShrinkItem> items,

@@ -10,8 +10,8 @@
 // - Everything before an operation that *settles* its component, which means that it makes the
 //   earlier state irrelevant. Examples are a put for a text and a create for a tree.
 //
-// After each removal the search checks the rest again. It has a separate budget, because the
-// witness only helps to explain the verdict.
+// After each removal but the first kind, the search checks the rest again. It has a separate
+// budget, because the witness only helps to explain the verdict.
 #pragma once
 
 #include <cstdint>
@@ -64,6 +64,10 @@ struct Shrunk {
 /// Requires: `items` are sorted by invocation, and `result` is their search result and is invalid.
 Shrunk shrink(std::vector<ShrinkItem> items, SearchOutcome result, OrderChecker& checker,
               Budget& budget);
+
+/// Removes the operations that began after the stuck one had ended. They cannot affect it, so
+/// `result` holds for the rest too. Requires: the same as shrink().
+void cut_after_stuck(std::vector<ShrinkItem>& items, const SearchOutcome& result);
 
 /// Puts operations in the same component if they share a value, directly or through other
 /// operations. Each entry of `touched` pairs a value with an index into `items`. An item without an

@@ -64,7 +64,7 @@ class Zones {
       // The value was written twice.
       if (cluster.write != no_event || cluster.first_completion < 0) return false;
       cluster.write = i;
-      if (!items_[i].optional()) widen(cluster, i);
+      if (operations_[items_[i].index].ok()) widen(cluster, i);
     }
     return true;
   }
@@ -100,7 +100,8 @@ class Zones {
       // Skip the initial value, and indefinite writes whose value was never seen.
       if (cluster.write == no_event || cluster.first == no_event) continue;
       const Item& write = items_[cluster.write];
-      if (write.optional() && static_cast<std::int64_t>(write.invoke) > cluster.last_invoke)
+      if (!operations_[write.index].ok() &&
+          static_cast<std::int64_t>(write.invoke) > cluster.last_invoke)
         cluster.last_invoke = write.invoke;
       if (cluster.first_completion < static_cast<std::int64_t>(write.invoke)) {
         suspect(cluster);
