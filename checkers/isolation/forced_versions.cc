@@ -17,6 +17,9 @@ std::vector<VersionOrder> forced_versions(const TransactionHistory& history,
   const bool in_sessions = proscribes(level, anomaly::causal_cycle);
   if (in_sessions && visibility.causal_is_affordable()) {
     visibility.infer_causal(add);
+    visibility.visit_chain_writers([&](Key key, std::uint32_t older, std::uint32_t newer) {
+      orders.push_back({key, older, newer});
+    });
   } else {
     visibility.infer_atomic(in_sessions, add);
   }

@@ -4,8 +4,8 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
-#include "base/names/printable.h"
 #include "checkers/isolation/versions.h"
+#include "checkers/labels.h"
 
 namespace faultline::transactions {
 
@@ -160,8 +160,8 @@ nlohmann::ordered_json cycle_json(const TransactionHistory& history, const Cycle
 
 std::string cycle_dot(const TransactionHistory& history, const Cycle& cycle,
                       std::uint32_t transactions_max) {
-  std::string text =
-      "digraph cycle {\n  label=\"" + quotable(cycle.anomaly) + "\";\n  node [shape=box];\n";
+  std::string text = "digraph cycle {\n  label=\"" + checkers::dot_label(cycle.anomaly) +
+                     "\";\n  node [shape=box];\n";
   const std::size_t most = std::max<std::size_t>(transactions_max, 4);
   const Shown shown = shown_of(cycle.steps.size(), most);
   const auto node = [&](std::size_t i) {
@@ -170,7 +170,7 @@ std::string cycle_dot(const TransactionHistory& history, const Cycle& cycle,
 
   for_each_shown(cycle, most, [&](std::size_t i) {
     text += "  " + short_name(i) + " [label=\"" + short_name(i) + ": " +
-            quotable(transaction_text(history, cycle.steps[i].transaction)) + "\"];\n";
+            checkers::dot_label(transaction_text(history, cycle.steps[i].transaction)) + "\"];\n";
   });
   if (shown.head != shown.tail) {
     text +=
@@ -181,8 +181,8 @@ std::string cycle_dot(const TransactionHistory& history, const Cycle& cycle,
     const CycleStep& step = cycle.steps[i];
     const std::size_t next = i + 1 == cycle.steps.size() ? 0 : i + 1;
     text += "  " + short_name(i) + " -> " + node(next) + " [label=\"" +
-            std::string(to_string(step.dependency)) + "\", tooltip=\"" + quotable(step.text) +
-            "\"];\n";
+            std::string(to_string(step.dependency)) + "\", tooltip=\"" +
+            checkers::dot_label(step.text) + "\"];\n";
   });
   if (shown.head != shown.tail) text += "  gap -> " + short_name(shown.tail) + " [style=dashed];\n";
   return text + "}\n";

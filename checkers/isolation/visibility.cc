@@ -44,7 +44,7 @@ class VisibilityCheck {
         reported_(reads_.node_count(), false) {}
 
   bool stopped() const { return reads_.stopped(); }
-  bool can_check_causal() const { return reads_.causal_is_affordable(); }
+  bool can_check_causal() { return reads_.causal_is_affordable(); }
 
   /// Builds the graph of commit orders that `axiom` forces, and reports its cycles as the anomaly
   /// `name`. Returns whether there was a cycle.

@@ -1,6 +1,8 @@
 #include "checkers/isolation/visibility_reads.h"
 
 #include <map>
+#include <queue>
+#include <utility>
 
 namespace faultline::transactions {
 
@@ -112,59 +114,89 @@ bool VisibilityReads::overlaps(std::uint32_t before, std::uint32_t t) const {
          history_.transactions[before].completion_index > history_.transactions[t].invoke_index;
 }
 
-// Sorts the transactions topologically by session order and write-read dependencies. The result is
-// incomplete if these form a cycle.
+template <class Visit>
+void VisibilityReads::visit_predecessors(std::uint32_t t, Visit visit) const {
+  if (session_before_[t] != no_transaction) visit(session_before_[t]);
+  for (const OutsideRead& read : reads_of(t)) {
+    if (read.writer != initial()) visit(read.writer);
+  }
+}
+
+// Sorts the transactions topologically by session order and write-read dependencies, and otherwise
+// as in the history. The result is incomplete if these form a cycle.
 std::vector<std::uint32_t> VisibilityReads::causal_order() const {
   const auto transactions = static_cast<std::uint32_t>(history_.transactions.size());
   EdgeList edges(transactions);
   std::vector<std::uint32_t> incoming(transactions, 0);
-  const auto add = [&](std::uint32_t from, std::uint32_t to) {
-    edges.add(from, to, EdgeKind::wr);
-    ++incoming[to];
-  };
-
+  std::priority_queue<std::uint32_t, std::vector<std::uint32_t>, std::greater<>> ready;
   for (std::uint32_t t = 0; t < transactions; ++t) {
-    for (const OutsideRead& read : reads_of(t)) {
-      if (read.writer != initial()) add(read.writer, t);
-    }
-    if (session_before_[t] != no_transaction) add(session_before_[t], t);
+    visit_predecessors(t, [&](std::uint32_t before) {
+      edges.add(before, t, EdgeKind::wr);
+      ++incoming[t];
+    });
+    if (incoming[t] == 0) ready.push(t);
   }
   DependencyGraph graph;
   edges.build(graph);
 
   std::vector<std::uint32_t> order;
-  for (std::uint32_t t = 0; t < transactions; ++t) {
-    if (incoming[t] == 0) order.push_back(t);
-  }
-  for (std::size_t i = 0; i < order.size(); ++i) {
-    for (const Edge edge : graph.edges_of(order[i])) {
-      if (--incoming[edge.target()] == 0) order.push_back(edge.target());
+  while (!ready.empty()) {
+    order.push_back(ready.top());
+    ready.pop();
+    for (const Edge edge : graph.edges_of(order.back())) {
+      if (--incoming[edge.target()] == 0) ready.push(edge.target());
     }
   }
   return order;
 }
 
-/// Computes each transaction's vector clock for the `width` sessions starting at `first_session`.
-/// `order` must come from causal_order().
-void VisibilityReads::advance_clocks(std::span<const std::uint32_t> order,
-                                     std::uint32_t first_session, std::uint32_t width) {
-  clocks_.assign(order.size() * width, 0);
-  for (const std::uint32_t t : order) {
+void VisibilityReads::lay_out_clocks() {
+  static_assert(no_transaction == no_node);
+  if (std::exchange(has_layout_, true)) return;
+  order_ = causal_order();
+  if (order_.size() != initial()) return;
+
+  if (sessions_ > unshared_sessions_max) {
+    EdgeList edges(initial());
+    for (std::uint32_t t = 0; t < initial(); ++t)
+      visit_predecessors(t, [&](std::uint32_t before) { edges.add(t, before, EdgeKind::wr); });
+    DependencyGraph past;
+    edges.build(past);
+    chains_ = causal_chains(past, order_, session_before_);
+    shares_entries_ = chains_.entries < sessions_;
+  }
+  if (!shares_entries_) {
+    const std::vector<std::uint32_t> never_expires(initial(), 0);
+    chains_ = {sessions_, session_, position_, never_expires, never_expires};
+  }
+
+  for (std::uint32_t t = 0; t < initial(); ++t) {
+    if (chains_.entry[t] == no_node) continue;
+    for (const Key key : written_by(t))
+      chain_writes_.push_back({key, chains_.entry[t], chains_.position[t], t});
+  }
+  std::sort(chain_writes_.begin(), chain_writes_.end());
+  for (std::uint32_t end = 1; end <= chain_writes_.size(); ++end) {
+    const SessionWrite& write = chain_writes_[end - 1];
+    if (end == chain_writes_.size() || chain_writes_[end].key != write.key ||
+        chain_writes_[end].session != write.session)
+      entry_ends_.resize(end, end);
+  }
+}
+
+/// Computes each transaction's vector clock for the `width` entries starting at `first_entry`.
+void VisibilityReads::advance_clocks(std::uint32_t first_entry, std::uint32_t width) {
+  clocks_.assign(order_.size() * width, 0);
+  for (const std::uint32_t t : order_) {
     if (!go_on(t)) return;
     std::uint32_t* clock = &clocks_[std::size_t{t} * width];
-    const auto follow = [&](std::uint32_t before) {
+    visit_predecessors(t, [&](std::uint32_t before) {
       const std::uint32_t* other = &clocks_[std::size_t{before} * width];
       for (std::uint32_t s = 0; s < width; ++s) clock[s] = std::max(clock[s], other[s]);
-      const std::uint32_t session = session_[before];
-      if (session == no_transaction || session < first_session || session - first_session >= width)
-        return;
-      clock[session - first_session] = std::max(clock[session - first_session], position_[before]);
-    };
-
-    for (const OutsideRead& read : reads_of(t)) {
-      if (read.writer != initial()) follow(read.writer);
-    }
-    if (session_before_[t] != no_transaction) follow(session_before_[t]);
+      const std::uint32_t entry = chains_.entry[before];
+      if (entry == no_node || entry < first_entry || entry - first_entry >= width) return;
+      clock[entry - first_entry] = std::max(clock[entry - first_entry], chains_.position[before]);
+    });
   }
 }
 

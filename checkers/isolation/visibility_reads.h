@@ -12,6 +12,7 @@
 #include <span>
 #include <vector>
 
+#include "checkers/isolation/causal_chains.h"
 #include "checkers/isolation/register_reads.h"
 #include "checkers/isolation/write_index.h"
 
@@ -66,14 +67,21 @@ class VisibilityReads {
   /// `sessions` is true, earlier transactions of the same session are visible too.
   template <class Visit>
   void infer_atomic(bool sessions, Visit visit);
-  /// Returns whether infer_causal(), which takes O(transactions * sessions) steps, is affordable.
-  bool causal_is_affordable() const {
-    return std::uint64_t{initial()} * sessions_ <= causal_steps_max;
+  /// Returns whether infer_causal(), which takes O(transactions * clock entries) steps, is
+  /// affordable.
+  bool causal_is_affordable() {
+    lay_out_clocks();
+    return std::uint64_t{initial()} * chains_.entries <= causal_steps_max;
   }
   /// Causal: a transaction sees all its predecessors in session order and write-read order. Visits
   /// nothing if these orders form a cycle.
   template <class Visit>
   void infer_causal(Visit visit);
+  /// If sessions share clock entries, infer_causal() visits only the last visible writer of each
+  /// chain. This calls visit(key, first, second) for the writers of a key that follow each other in
+  /// such a chain, which implies the omitted orders.
+  template <class Visit>
+  void visit_chain_writers(Visit visit);
 
  private:
   // The number of transactions that a pass processes between two checks of the budget.
@@ -89,11 +97,14 @@ class VisibilityReads {
   /// This many steps take about ten seconds.
   static constexpr std::uint64_t causal_steps_max = 20'000'000'000;
 
+  /// Up to this many sessions each keep a clock entry, because chains would save little.
+  static constexpr std::uint32_t unshared_sessions_max = 12;
+
   struct KeyMark {
     std::uint32_t transaction = no_transaction;
     std::uint32_t read = 0;  // An index into reads_of(transaction).
   };
-  // A write and its position in its session.
+  // A write and its position in its session, or in its clock entry.
   struct SessionWrite {
     Key key;
     std::uint32_t session;
@@ -127,13 +138,15 @@ class VisibilityReads {
   void collect_sessions(const RegisterReads& reads);
   void place_in_session(std::uint32_t t, Session& session);
   bool overlaps(std::uint32_t before, std::uint32_t t) const;
+  template <class Visit>
+  void visit_predecessors(std::uint32_t t, Visit visit) const;
   std::vector<std::uint32_t> causal_order() const;
-  void advance_clocks(std::span<const std::uint32_t> order, std::uint32_t first_session,
-                      std::uint32_t width);
+  void lay_out_clocks();
+  void advance_clocks(std::uint32_t first_entry, std::uint32_t width);
   template <class Visit>
   void visit_shared_keys(std::uint32_t writer, std::span<const Key> keys, Visit visit) const;
   template <class Visit>
-  void infer_from_clocks(std::uint32_t first_session, std::uint32_t width, Visit visit);
+  void infer_from_clocks(std::uint32_t first_entry, std::uint32_t width, Visit visit);
   template <class Visit>
   void infer_from_sessions(Visit visit);
 
@@ -154,8 +167,15 @@ class VisibilityReads {
   std::vector<KeyMark> marks_;  // One mark for each key.
   std::vector<Key> keys_read_;  // The distinct keys that the current transaction read.
   std::vector<SessionWrite> session_writes_;
-  /// The vector clocks for the current block of sessions. The entry for a transaction and a session
-  /// is the position of its latest predecessor in that session.
+  bool has_layout_ = false;      // Whether lay_out_clocks() has set the next five members.
+  bool shares_entries_ = false;  // If false, each session is a chain with an entry of its own.
+  std::vector<std::uint32_t> order_;
+  CausalChains chains_;  // It has no entries if there is no causal order.
+  std::vector<SessionWrite> chain_writes_;
+  /// For each of these writes, the index after the last write of the same key and entry.
+  std::vector<std::uint32_t> entry_ends_;
+  /// The vector clocks for the current block of entries. Each entry is the position of the
+  /// transaction's latest predecessor in a chain.
   std::vector<std::uint32_t> clocks_;
 };
 
@@ -248,24 +268,29 @@ void VisibilityReads::infer_atomic(bool sessions, Visit visit) {
 }
 
 template <class Visit>
-void VisibilityReads::infer_from_clocks(std::uint32_t first_session, std::uint32_t width,
+void VisibilityReads::infer_from_clocks(std::uint32_t first_entry, std::uint32_t width,
                                         Visit visit) {
   for (std::uint32_t t = 0; t < history_.transactions.size() && go_on(t); ++t) {
     const std::uint32_t* clock = &clocks_[std::size_t{t} * width];
     for (const OutsideRead& read : reads_of(t)) {
-      // Visit the writes to the key from this block's sessions, one session at a time.
-      auto it = std::lower_bound(session_writes_.begin(), session_writes_.end(),
-                                 SessionWrite{read.key, first_session, 0, 0});
-      while (it != session_writes_.end() && it->key == read.key &&
-             it->session < first_session + width) {
-        const std::uint32_t session = it->session;
-        const SessionWrite bound{read.key, session, clock[session - first_session], no_transaction};
-        const auto end = std::upper_bound(it, session_writes_.end(), bound);
-        if (end != it && std::prev(end)->transaction != read.writer) {
-          visit(ForcedOrder{std::prev(end)->transaction, read.writer, t, read.key});
+      // Visit the writes to the key from this block's entries, one entry at a time.
+      auto it = std::lower_bound(chain_writes_.begin(), chain_writes_.end(),
+                                 SessionWrite{read.key, first_entry, 0, 0});
+      const auto last = std::lower_bound(it, chain_writes_.end(),
+                                         SessionWrite{read.key, first_entry + width, 0, 0});
+      while (it != last) {
+        const std::uint32_t entry = it->session;
+        const auto next = chain_writes_.begin() +
+                          entry_ends_[static_cast<std::size_t>(it - chain_writes_.begin())];
+        const std::uint32_t seen = clock[entry - first_entry];
+        const auto end = std::partition_point(
+            it, next, [&](const SessionWrite& write) { return write.position <= seen; });
+        if (end != it) {
+          const std::uint32_t writer = std::prev(end)->transaction;
+          if (writer != read.writer && chains_.rank[t] <= chains_.expiry[writer])
+            visit(ForcedOrder{writer, read.writer, t, read.key});
         }
-        it =
-            std::lower_bound(end, session_writes_.end(), SessionWrite{read.key, session + 1, 0, 0});
+        it = next;
       }
     }
   }
@@ -273,18 +298,30 @@ void VisibilityReads::infer_from_clocks(std::uint32_t first_session, std::uint32
 
 template <class Visit>
 void VisibilityReads::infer_causal(Visit visit) {
-  const std::vector<std::uint32_t> order = causal_order();
-  if (order.size() != history_.transactions.size()) return;
+  lay_out_clocks();
 
-  // Process one block of sessions at a time, so that the clocks of all transactions fit in bounded
+  // Process one block of entries at a time, so that the clocks of all transactions fit in bounded
   // memory.
   constexpr std::size_t clock_entries_max = std::size_t{1} << 26;
-  const std::size_t fit = clock_entries_max / std::max<std::size_t>(order.size(), 1);
+  const std::size_t fit = clock_entries_max / std::max<std::size_t>(order_.size(), 1);
   const auto width =
-      static_cast<std::uint32_t>(std::clamp<std::size_t>(fit, 1, std::max(sessions_, 1u)));
-  for (std::uint32_t first = 0; first < sessions_ && !stopped_; first += width) {
-    advance_clocks(order, first, width);
+      static_cast<std::uint32_t>(std::clamp<std::size_t>(fit, 1, std::max(chains_.entries, 1u)));
+  for (std::uint32_t first = 0; first < chains_.entries && !stopped_; first += width) {
+    advance_clocks(first, width);
     infer_from_clocks(first, width, visit);
+  }
+}
+
+template <class Visit>
+void VisibilityReads::visit_chain_writers(Visit visit) {
+  lay_out_clocks();
+  if (!shares_entries_) return;
+  for (std::size_t i = 1; i < chain_writes_.size(); ++i) {
+    const SessionWrite& first = chain_writes_[i - 1];
+    const SessionWrite& second = chain_writes_[i];
+    if (first.key == second.key && first.session == second.session &&
+        chains_.rank[second.transaction] <= chains_.expiry[first.transaction])
+      visit(first.key, first.transaction, second.transaction);
   }
 }
 
