@@ -56,6 +56,16 @@ Result<> check_result(const Request& request, Target result, const Event& event,
   return request.check_result(result.key, result.value, reader);
 }
 
+// An operation that writes some registers may read others.
+std::uint64_t completed_reads(std::span<const linearizability::MultiRegisterOperation> operations) {
+  std::uint64_t reads = 0;
+  for (const auto& operation : operations) {
+    for (const auto& access : operation.input.accesses)
+      reads += operation.ok() && !access.write ? 1 : 0;
+  }
+  return reads;
+}
+
 }  // namespace
 
 bool has_initial_values(Model model) {
@@ -184,6 +194,9 @@ ReadOperations OperationConverter::take() && {
     if (!initial.is_nil()) read_.start.by_key[key] = read_.values.number(initial);
   }
   read_.vacuity = tally_.vacuity();
+  if (const auto* together =
+          std::get_if<std::vector<linearizability::MultiRegisterOperation>>(&read_.operations))
+    read_.vacuity.ok_polls = read_.vacuity.records_read = completed_reads(*together);
   read_.vacuity.partitions = read_.keys.size();
   return std::move(read_);
 }

@@ -270,6 +270,8 @@ ReadTransactions TransactionConverter::take() && {
   result.history = take_history();
   result.initial = std::move(initial_);
   result.vacuity = tally_.vacuity();
+  // A transaction that writes may read too.
+  result.vacuity.ok_polls = result.vacuity.records_read = reads_;
   result.vacuity.partitions = result.history.keys.size();
   return result;
 }

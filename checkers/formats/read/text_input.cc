@@ -18,10 +18,8 @@ constexpr std::size_t chunk_bytes = 256u << 10;
 /// Moves the unconsumed text to the front of the buffer, and counts the discarded lines for
 /// position().
 void TextInput::forget_consumed() {
-  const std::string_view gone(buffer_.data(), passed_);
-  const std::size_t last = gone.rfind('\n');
-  lines_ += static_cast<std::uint64_t>(std::count(gone.begin(), gone.end(), '\n'));
-  column_ = last == std::string_view::npos ? column_ + gone.size() : gone.size() - last - 1;
+  first_ = position(0);
+  counted_bytes_ = 0;
   std::copy(window_.begin(), window_.end(), buffer_.begin());
   passed_ = 0;
 }
@@ -56,11 +54,19 @@ void TextInput::consume(std::size_t count) {
 TextPosition TextInput::position(std::size_t offset) const {
   const std::string_view before(window_.data() - passed_,
                                 passed_ + std::min(offset, window_.size()));
-  const std::size_t last = before.rfind('\n');
-  const auto ends = static_cast<std::uint64_t>(std::count(before.begin(), before.end(), '\n'));
-  const std::uint64_t column =
-      last == std::string_view::npos ? column_ + before.size() : before.size() - last - 1;
-  return {.line = lines_ + ends + 1, .column = column + 1};
+  if (before.size() < counted_bytes_) {
+    counted_ = first_;
+    counted_bytes_ = 0;
+  }
+
+  std::string_view rest = before.substr(counted_bytes_);
+  for (std::size_t end = rest.find('\n'); end != std::string_view::npos; end = rest.find('\n')) {
+    counted_ = {.line = counted_.line + 1, .column = 1};
+    rest.remove_prefix(end + 1);
+  }
+  counted_.column += rest.size();
+  counted_bytes_ = before.size();
+  return counted_;
 }
 
 Error TextInput::error(TextPosition position, std::string_view message) const {

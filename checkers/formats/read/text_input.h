@@ -59,7 +59,8 @@ class TextInput {
   std::uint64_t consumed() const { return consumed_; }
   const std::string& name() const { return name_; }
 
-  /// Returns the position of the byte at `offset` in the window.
+  /// Returns the position of the byte at `offset` in the window. Calls for ascending positions
+  /// look at each byte only once.
   TextPosition position(std::size_t offset) const;
   /// Returns an error with the text "name:line:column: message".
   Error error(TextPosition position, std::string_view message) const;
@@ -78,9 +79,11 @@ class TextInput {
   std::string_view window_;
   bool complete_ = false;
   std::uint64_t consumed_ = 0;
-  std::size_t passed_ = 0;    // The number of consumed bytes that still precede the window.
-  std::uint64_t lines_ = 0;   // The number of newlines in the discarded bytes.
-  std::uint64_t column_ = 0;  // The number of discarded bytes after the last discarded newline.
+  std::size_t passed_ = 0;  // The number of consumed bytes that still precede the window.
+  TextPosition first_;      // The position of the first byte that is not discarded.
+  /// The last result of position(), and its distance from `first_`.
+  mutable TextPosition counted_;
+  mutable std::size_t counted_bytes_ = 0;
 };
 
 }  // namespace faultline::formats

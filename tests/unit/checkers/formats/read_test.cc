@@ -57,6 +57,29 @@ std::vector<std::string> events_in_pieces(std::string_view text, Format format, 
 
 using Lines = std::vector<std::string>;
 
+TEST_CASE("reading: a position does not depend on earlier positions, nor on discarded text") {
+  const std::string_view text = "ab\n\ncdefg\nh\nijklmnop";
+  std::size_t sent = 0;
+  TextInput input(
+      [&](std::span<char> span) -> Result<std::size_t> {
+        const std::size_t count = text.copy(span.data(), 4, sent);
+        sent += count;
+        return count;
+      },
+      "h");
+  while (!input.complete()) {
+    REQUIRE(input.grow().has_value());
+    for (const std::size_t wanted : {1U, 4U, 0U, 2U, 2U, 9U}) {
+      const std::size_t offset = std::min(wanted, input.window().size());
+      const std::string_view before = text.substr(0, input.consumed() + offset);
+      CHECK(input.position(offset).line ==
+            static_cast<std::uint64_t>(std::ranges::count(before, '\n')) + 1);
+      CHECK(input.position(offset).column == before.size() - (before.rfind('\n') + 1) + 1);
+    }
+    input.consume(std::min<std::size_t>(3, input.window().size()));
+  }
+}
+
 }  // namespace
 
 TEST_CASE("edn: a vector, a list and one operation per line give the same history") {
