@@ -9,6 +9,7 @@
 
 #include "harness/run/linearizable_history.h"
 #include "harness/run/run.h"
+#include "harness/run/total_queue_history.h"
 
 namespace faultline::property {
 
@@ -24,6 +25,12 @@ class Faults {
   harness::LinearizableHistory<Model>& history(sim::World& world, Model model = {}) {
     const auto recorder =
         std::make_shared<harness::LinearizableHistory<Model>>(run_in(world), std::move(model));
+    checks_.emplace_back([recorder] { recorder->check(); });
+    return *recorder;
+  }
+  /// Like history(), for a queue that delivers each acknowledged message at least once.
+  harness::TotalQueueHistory& total_queue_history(sim::World& world) {
+    const auto recorder = std::make_shared<harness::TotalQueueHistory>(run_in(world));
     checks_.emplace_back([recorder] { recorder->check(); });
     return *recorder;
   }

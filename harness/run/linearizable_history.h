@@ -40,16 +40,11 @@ class LinearizableHistory {
   /// in the run.
   std::size_t invoke(Input input) {
     const sim::NodeId client = run_.world.current_node();
-    const Time now = workload_time();
-    const auto index = static_cast<std::uint32_t>(shown_.size());
+    const std::uint32_t index = begin_operation(run_);
     operations_[index] = {.process = static_cast<std::int32_t>(client.value()),
                           .invoke_index = events_++,
                           .input = std::move(input),
                           .source = index};
-    shown_.push_back({.lane = run_.world.name_of(client),
-                      .begin = now,
-                      .end = now,
-                      .outcome = checkers::Outcome::indefinite});
     return index;
   }
 
@@ -78,11 +73,7 @@ class LinearizableHistory {
     add_to_history();
     if constexpr (!is_built_in) check_own_model(possible);
     run_.count(linearizable_operations, possible.size());
-    if (succeeded == 0)
-      run_.report({.anomaly = std::string(checkers::anomaly::vacuous),
-                   .sentence = "no operation succeeded"});
-    add_metric({"operations", "operations", operations_.size()});
-    add_metric({"operations_ok", "of them ok", succeeded});
+    count_operations(run_, operations_.size(), succeeded);
   }
 
  private:
@@ -132,22 +123,9 @@ class LinearizableHistory {
     });
   }
 
-  // Sums metrics with the same id, because a run may have several histories.
-  void add_metric(const Metric& metric) {
-    const auto known = std::ranges::find(run_.result.metrics, metric.id, &Metric::id);
-    if (known == run_.result.metrics.end()) return run_.result.metrics.push_back(metric);
-    known->count += metric.count;
-  }
-
   void end(std::size_t operation, checkers::Outcome outcome) {
-    shown_[operation].outcome = outcome;
-    shown_[operation].end = workload_time();
+    end_operation(run_, operation, outcome);
     operations_[operation].completion_index = events_++;
-  }
-
-  // The workload's clock has not begun during the set-up.
-  Time workload_time() const {
-    return run_.has_begun() ? run_.since_begin(run_.world.now()) : Time{};
   }
 
   Run& run_;

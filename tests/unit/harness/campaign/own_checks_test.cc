@@ -1,6 +1,7 @@
 // A user's own system gets a verdict only if its checker has examined something, and has ended.
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -11,6 +12,7 @@
 #include "harness/hunt/hunt.h"
 #include "harness/run/linearizable_history.h"
 #include "harness/run/run.h"
+#include "harness/run/total_queue_history.h"
 #include "scenarios.h"
 
 namespace faultline::harness {
@@ -18,14 +20,15 @@ namespace {
 
 using QueueHistory = LinearizableHistory<linearizability::Queue>;
 
-// One client uses a correct queue. `unknown` of every 200 operations get no response.
+// One client uses a correct queue. `unknown` of every 200 operations get no response. Values repeat
+// after `values` operations.
 class OwnQueueDeployment final : public Deployment {
  public:
-  OwnQueueDeployment(Run& run, int operations, int unknown)
+  OwnQueueDeployment(Run& run, int operations, int unknown, int values)
       : run_(run), history_(run), has_operations_(operations > 0) {
     run.add_node("server", [](Env&) {});
-    run.add_node("client", [this, operations, unknown](Env&) {
-      if (!std::exchange(has_worked_, true)) work(operations, unknown);
+    run.add_node("client", [this, operations, unknown, values](Env&) {
+      if (!std::exchange(has_worked_, true)) work(operations, unknown, values);
     });
   }
 
@@ -35,20 +38,20 @@ class OwnQueueDeployment final : public Deployment {
   }
 
  private:
-  void work(int operations, int unknown) {
+  void work(int operations, int unknown, int values) {
     using Kind = linearizability::QueueInput::Kind;
     RandomStream random(1);
     std::deque<linearizability::Value> queue;
     for (int i = 0; i < operations; ++i) {
       const bool puts = random.chance({1, 2});
       linearizability::QueueOutput output;
-      if (puts) queue.push_back(i);
+      if (puts) queue.push_back(i % values);
       if (!puts && !queue.empty()) {
         output.value = queue.front();
         queue.pop_front();
       }
       const std::size_t operation =
-          history_.invoke(puts ? linearizability::QueueInput{Kind::put, 0, i}
+          history_.invoke(puts ? linearizability::QueueInput{Kind::put, 0, i % values}
                                : linearizability::QueueInput{Kind::take});
       if (i % 200 < 100 || i % 200 >= 100 + unknown) history_.ok(operation, output);
     }
@@ -62,18 +65,20 @@ class OwnQueueDeployment final : public Deployment {
 
 class OwnQueueSystem final : public System {
  public:
-  OwnQueueSystem(int operations, int unknown) : operations_(operations), unknown_(unknown) {}
+  OwnQueueSystem(int operations, int unknown, int values = 1'000'000)
+      : operations_(operations), unknown_(unknown), values_(values) {}
 
   Topology topology(const Scenario&) const override {
     return {.servers = {"server"}, .clients = {"client"}};
   }
   std::unique_ptr<Deployment> deploy(Run& run) const override {
-    return std::make_unique<OwnQueueDeployment>(run, operations_, unknown_);
+    return std::make_unique<OwnQueueDeployment>(run, operations_, unknown_, values_);
   }
 
  private:
   const int operations_;
   const int unknown_;
+  const int values_;
 };
 
 RunResult::Outcome outcome_of_own_queue(int operations, int unknown) {
@@ -84,6 +89,67 @@ RunResult::Outcome outcome_of_own_queue(int operations, int unknown) {
 TEST_CASE("own system: a run in which no rule was applied has tested nothing") {
   CHECK(outcome_of_own_queue(0, 0) == RunResult::Outcome::vacuous);
   CHECK(outcome_of_own_queue(400, 3) == RunResult::Outcome::valid);
+}
+
+TEST_CASE("own system: a queue with many unknown outcomes gets a verdict") {
+  CHECK(outcome_of_own_queue(3000, 66) == RunResult::Outcome::valid);
+}
+
+// One client sends the messages 1 and 2, and a third one without a response. Then it reads.
+class TotalQueueSystem final : public System {
+ public:
+  using Reads = std::function<void(TotalQueueHistory&)>;
+  explicit TotalQueueSystem(Reads reads) : reads_(std::move(reads)) {}
+
+  Topology topology(const Scenario&) const override { return {.servers = {"client"}}; }
+  std::unique_ptr<Deployment> deploy(Run& run) const override {
+    auto checks = std::make_unique<Checks>(run);
+    run.add_node("client", [this, &history = checks->history](Env&) {
+      history.ok(history.enqueue(1));
+      history.ok(history.enqueue(2));
+      history.enqueue(3);
+      reads_(history);
+    });
+    return checks;
+  }
+
+ private:
+  struct Checks final : Deployment {
+    explicit Checks(Run& run) : history(run) {}
+    void check() override { history.check(); }
+    TotalQueueHistory history;
+  };
+
+  const Reads reads_;
+};
+
+RunResult run_of_total_queue(TotalQueueSystem::Reads reads) {
+  const TotalQueueSystem system(std::move(reads));
+  return run_scenario(scenario_from("duration = '1s'", system), 1);
+}
+
+TEST_CASE("own system: a total queue may reorder and repeat messages, but not lose or invent any") {
+  const auto drained = [](std::vector<std::int64_t> messages) {
+    return run_of_total_queue([&](auto& history) { history.ok(history.drain(), messages); });
+  };
+  CHECK(drained({2, 1}).outcome == RunResult::Outcome::valid);
+  CHECK(drained({2, 3, 1, 2}).outcome == RunResult::Outcome::valid);
+  CHECK(drained({2}).outcome != RunResult::Outcome::valid);
+  CHECK(drained({2}).log.count("lost-message") == 1);
+  CHECK(drained({1, 2, 4}).log.count("unexpected-message") == 1);
+}
+
+TEST_CASE("own system: only a dequeue that found the total queue empty proves a loss") {
+  const auto after_one = [](bool is_empty) {
+    return run_of_total_queue([=](TotalQueueHistory& history) {
+      history.ok(history.dequeue(), std::vector<std::int64_t>{1});
+      const std::size_t last = history.dequeue();
+      is_empty ? history.ok(last) : history.fail(last);
+    });
+  };
+  CHECK(after_one(true).log.count("lost-message") == 1);
+  CHECK(after_one(false).log.count("lost-message") == 0);
+  CHECK(after_one(false).log.outcome == checkers::Verdict::Outcome::unknown);
 }
 
 // It counts `counted` things for the rule `duplicate`, and may report a loss that it never counts.
@@ -138,8 +204,9 @@ TEST_CASE("own system: a tolerated name that nothing could have reported is a wa
   CHECK(warnings_of_tolerating(OwnRulesSystem(1, true), "lost-write").empty());
 }
 
-TEST_CASE("own system: a history that is too hard to check leaves a hunt without a verdict") {
-  const OwnQueueSystem system(400, 60);
+TEST_CASE("own system: a history that is too hard to check leaves a hunt without a verdict",
+          "[ci]") {
+  const OwnQueueSystem system(400, 60, 390);
   const Tally tally =
       *hunt({.profiles = {scenario_from("duration = '1s'", system)}, .runs_max = 1, .corpus = ""});
   CHECK(tally.causes.empty());
