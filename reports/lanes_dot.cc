@@ -7,7 +7,7 @@
 #include <span>
 #include <vector>
 
-#include "base/names/printable.h"
+#include "checkers/labels.h"
 
 namespace faultline::reports {
 
@@ -40,7 +40,8 @@ class Lanes {
     text_ =
         "digraph lanes {\n  layout=neato; splines=false; node [shape=box fontname=\"Helvetica\" "
         "fontsize=9];\n";
-    text_ += fmt::format("  label=\"{}\"; labelloc=t; fontname=\"Helvetica\";\n", quotable(label));
+    text_ += fmt::format("  label=\"{}\"; labelloc=t; fontname=\"Helvetica\";\n",
+                         checkers::dot_label(label));
     for (const auto& [process, lane] : lanes_) draw_lane(process, lane);
     for (const WitnessOperation& operation : shown_) draw(operation);
     return text_ + "}\n";
@@ -79,15 +80,16 @@ class Lanes {
     const double width = end - begin;
 
     const auto letters = static_cast<std::size_t>(width / letter_width);
-    const std::string label = operation.text.size() <= letters * 2
-                                  ? operation.text
-                                  : operation.text.substr(0, letters * 2) + " ...";
-    std::string shown = quotable(label);
+    const std::string label =
+        operation.text.size() <= letters * 2
+            ? operation.text
+            : operation.text.substr(0, checkers::letter_start(operation.text, letters * 2)) +
+                  " ...";
+    std::string shown = checkers::dot_label(label);
     if (label.size() > letters && letters > 0) {
-      // The line breaks between two characters, and not inside one.
-      std::size_t split = letters;
-      while (split > 0 && (static_cast<unsigned char>(label[split]) & 0xc0U) == 0x80) --split;
-      shown = quotable(label.substr(0, split)) + "\\n" + quotable(label.substr(split));
+      const std::size_t split = checkers::letter_start(label, letters);
+      shown = checkers::dot_label(label.substr(0, split)) + "\\n" +
+              checkers::dot_label(label.substr(split));
     }
 
     const char* unordered_note = operation.stuck ? "\\nno position" : "";

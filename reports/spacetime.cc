@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/names/printable.h"
+#include "checkers/labels.h"
 #include "reports/finding.h"
 #include "reports/grid.h"
 
@@ -27,10 +27,11 @@ std::string wrapped(std::string_view text, std::size_t width, std::size_t lines_
     std::size_t count = text.size();
     if (count > width) {
       const std::size_t blank = text.substr(0, width + 1).rfind(' ');
-      count = blank == std::string_view::npos || blank == 0 ? width : blank;
+      count = blank == std::string_view::npos || blank == 0 ? checkers::letter_start(text, width)
+                                                            : blank;
     }
     const bool left_out = lines == lines_max && count < text.size();
-    result += quotable(text.substr(0, count)) + (left_out ? " ..." : "");
+    result += checkers::dot_label(text.substr(0, count)) + (left_out ? " ..." : "");
     text.remove_prefix(count);
     while (text.starts_with(' ')) text.remove_prefix(1);
     if (lines == lines_max) break;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/names/printable.h"
 #include "reports/finding.h"
 #include "reports/record_life.h"
 
@@ -52,14 +53,17 @@ std::string share(std::uint64_t part, std::uint64_t whole) {
   return fmt::format("{}.{} %", tenths / 10, tenths % 10);
 }
 
-std::string life_text(const std::optional<RecordLife>& life) {
+using Escape = std::string (*)(std::string_view);
+
+std::string life_text(const std::optional<RecordLife>& life, Escape escape) {
   if (!life) return {};
   std::string text = "      the life of this record:\n";
   for (const LifeStep& step : life->steps) {
-    text += wrapped(step.who + ": " + step.what + (step.ending.empty() ? "" : "; ") + step.ending,
-                    fmt::format("      {} {:>12}  ", step.is_offending ? '>' : ' ',
-                                checkers::seconds_text(Time(step.from))),
-                    std::string(24, ' '));
+    text += wrapped(
+        escape(step.who + ": " + step.what + (step.ending.empty() ? "" : "; ") + step.ending),
+        fmt::format("      {} {:>12}  ", step.is_offending ? '>' : ' ',
+                    checkers::seconds_text(Time(step.from))),
+        std::string(24, ' '));
   }
   return text;
 }
@@ -78,7 +82,8 @@ std::string rows_text(std::span<const Row> rows) {
   return text;
 }
 
-std::string findings_text(const Verdict& verdict, const checkers::LogHistory* history) {
+static std::string escaped_findings_text(const Verdict& verdict,
+                                         const checkers::LogHistory* history, Escape escape) {
   std::string text;
   for (const checkers::AnomalyCount& entry : verdict.counts) {
     const auto finding = std::ranges::find_if(verdict.findings, [&](const checkers::Finding& each) {
@@ -88,7 +93,7 @@ std::string findings_text(const Verdict& verdict, const checkers::LogHistory* hi
 
     const checkers::Rule& rule = checkers::rule_of(finding->anomaly);
     text +=
-        wrapped(finding_text(*finding, history),
+        wrapped(escape(finding_text(*finding, history)),
                 fmt::format("  {}{}: ", entry.anomaly, entry.failure ? "" : " (allowed)"), "    ");
     text += wrapped(fmt::format("rule: {} ({})", rule.promise, rule.source), "      ", "        ");
 
@@ -97,12 +102,21 @@ std::string findings_text(const Verdict& verdict, const checkers::LogHistory* hi
     witness.erase(std::unique(witness.begin(), witness.end()), witness.end());
     for (const std::uint32_t operation : witness) {
       if (history != nullptr)
-        text += wrapped(checkers::describe(*history, operation), "      ", "        ");
+        text += wrapped(escape(checkers::describe(*history, operation)), "      ", "        ");
     }
-    if (history != nullptr) text += life_text(record_life(*finding, *history));
+    if (history != nullptr) text += life_text(record_life(*finding, *history), escape);
     if (entry.count > 1) text += fmt::format("      and {} more like it\n", entry.count - 1);
   }
   return text;
+}
+
+std::string findings_text(const Verdict& verdict, const checkers::LogHistory* history) {
+  return escaped_findings_text(verdict, history,
+                               [](std::string_view text) { return std::string(text); });
+}
+
+std::string printable_findings_text(const Verdict& verdict, const checkers::LogHistory* history) {
+  return escaped_findings_text(verdict, history, printable);
 }
 
 Row linearizability_row(std::uint64_t operations, std::span<const checkers::AnomalyCount> found,

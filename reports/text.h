@@ -31,6 +31,9 @@ std::string rows_text(std::span<const Row> rows);
 ///
 /// `history` is the checked history, or nullptr for findings whose witnesses are not in a history.
 std::string findings_text(const checkers::Verdict& verdict, const checkers::LogHistory* history);
+/// Like findings_text(), but passes each text that may quote the history through printable().
+std::string printable_findings_text(const checkers::Verdict& verdict,
+                                    const checkers::LogHistory* history);
 
 /// Returns rows that summarise how much the run has tested.
 std::vector<Row> vacuity_rows(const checkers::Vacuity& vacuity, const checkers::Impact& impact);

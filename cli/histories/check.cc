@@ -18,6 +18,7 @@
 #include "cli/histories/check_report.h"
 #include "cli/histories/check_task.h"
 #include "cli/histories/corpus_manifest.h"
+#include "cli/histories/replay_command.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
 #include "harness/campaign/worker_pool.h"
@@ -292,7 +293,7 @@ Result<> assign_report_folders(const CheckOptions& options, std::vector<Job>& jo
     std::string name = std::filesystem::path(job.task.paths.front()).filename().string();
     if (const int number = ++taken[name]; number > 1) name += fmt::format("-{}", number);
     job.task.out = jobs.size() == 1 ? options.out : options.out + "/" + name;
-    job.task.command = options.command;
+    job.task.command = replay_command(job.task, options);
     TRY(harness::check_output(job.task.out + "/report.html"));
     // The old page is removed, because an unreadable history gets no new page to replace it.
     harness::remove_output(job.task.out + "/report.html");

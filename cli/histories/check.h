@@ -30,8 +30,7 @@ struct CheckOptions {
   bool allows_commands = false;  // Whether the commands of properties may run.
   bool json = false;
   std::string dot;
-  std::string out;      // The folder for the reports, or empty to write no reports.
-  std::string command;  // The original command line, which the reports show.
+  std::string out;  // The folder for the reports, or empty to write no reports.
   CiOptions ci;
   std::uint64_t memory_bytes = 0;  // The value 0 selects the default, which fits the cgroup.
   std::int64_t timeout_ms = 0;     // The value 0 means no time limit.

@@ -279,7 +279,7 @@ class FileChecker {
     if (!task_.promises.texts.empty())
       outcome_.said.push_back(
           {"promised", fmt::format("{}", fmt::join(task_.promises.texts, "  "))});
-    outcome_.details = reports::findings_text(outcome_.verdict, &history);
+    outcome_.details = reports::printable_findings_text(outcome_.verdict, &history);
     if (task_.picture && !outcome_.verdict.findings.empty()) {
       outcome_.dot = reports::spacetime_dot(history, outcome_.verdict.findings.front());
     }
@@ -317,7 +317,8 @@ class FileChecker {
     if (model == formats::Model::queue && !outcome_.guessed.empty())
       outcome_.said.push_back(
           {"order", "first in, first out; --model total-queue or unordered-queue allows any"});
-    outcome_.details = reports::findings_text(outcome_.verdict, nullptr) + witness_text(result);
+    outcome_.details =
+        reports::printable_findings_text(outcome_.verdict, nullptr) + witness_text(result);
     if (task_.picture) outcome_.dot = reports::lanes_dot(result);
     return {};
   }
@@ -375,7 +376,7 @@ class FileChecker {
     outcome_.extra["cycles"] = nlohmann::ordered_json::array();
     for (const transactions::Cycle& cycle : result.cycles)
       outcome_.extra["cycles"].push_back(cycle_json(read.history, cycle));
-    outcome_.details = reports::findings_text(result.verdict, nullptr);
+    outcome_.details = reports::printable_findings_text(result.verdict, nullptr);
     if (task_.picture && !result.cycles.empty())
       outcome_.dot = cycle_dot(read.history, result.cycles.front());
     return {};

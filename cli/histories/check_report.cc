@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/names/printable.h"
 #include "reports/finding.h"
 #include "reports/json.h"
 #include "reports/json_fields.h"
@@ -72,11 +73,11 @@ std::string unwrapped_text(const std::vector<reports::Row>& rows) {
   return text;
 }
 
-// A history could move the cursor with its texts, and hide the command of a property.
-std::string without_controls(std::string text) {
-  std::ranges::replace_if(
-      text, [](unsigned char byte) { return (byte < ' ' && byte != '\n') || byte == 0x7f; }, '?');
-  return text;
+// A history could begin lines of its own with its texts, move the cursor, and hide the command of a
+// property.
+std::vector<reports::Row> printable_rows(std::vector<reports::Row> rows) {
+  for (reports::Row& row : rows) row.text = printable(row.text);
+  return rows;
 }
 
 std::string headline_of_check(const std::string& path, const CheckOutcome& check_outcome) {
@@ -92,13 +93,13 @@ std::string headline_of_check(const std::string& path, const CheckOutcome& check
 }
 
 std::string prose_of(const CheckOutcome& check_outcome, double seconds) {
-  const std::vector<reports::Row> tested = tested_rows(check_outcome);
-  std::string text = unwrapped_text(verdict_rows(check_outcome));
+  const std::vector<reports::Row> tested = printable_rows(tested_rows(check_outcome));
+  std::string text = unwrapped_text(printable_rows(verdict_rows(check_outcome)));
   text += check_outcome.history ? reports::rows_text(tested) : unwrapped_text(tested);
   text += unwrapped_text(unchecked_rows(check_outcome));
   text += fmt::format("  took          {:.3f} s\n", seconds);
   for (const std::string& line : check_outcome.unmet)
-    text += fmt::format("  not enough was tested: {}\n", line);
+    text += fmt::format("  not enough was tested: {}\n", printable(line));
   if (!check_outcome.details.empty()) text += "\n" + check_outcome.details;
   return text;
 }
@@ -108,7 +109,7 @@ FileReport unchecked_file(const std::string& path, Outcome outcome, const std::s
   FileReport report;
   report.outcome = outcome;
   report.reason = reason;
-  report.headline = without_controls(headline);
+  report.headline = printable(headline);
   report.json = {{"file", path}, {"verdict", to_string(outcome)}, {"reason", reason}};
   return report;
 }
@@ -139,8 +140,8 @@ std::vector<std::string> failures_of(const checkers::Verdict& verdict) {
 std::vector<reports::Row> check_rows(const CheckOutcome& check_outcome) {
   std::vector<reports::Row> rows = verdict_rows(check_outcome);
   std::ranges::move(tested_rows(check_outcome), std::back_inserter(rows));
+  rows = printable_rows(std::move(rows));
   std::ranges::move(unchecked_rows(check_outcome), std::back_inserter(rows));
-  for (reports::Row& row : rows) row.text = without_controls(std::move(row.text));
   return rows;
 }
 
@@ -181,7 +182,7 @@ void add_messaging_report(messaging::Report report, CheckOutcome& check_outcome)
   }
 
   check_outcome.extra["impact"] = report.verdict.impact;
-  check_outcome.details = reports::findings_text(report.verdict, nullptr);
+  check_outcome.details = reports::printable_findings_text(report.verdict, nullptr);
   check_outcome.verdict = std::move(report.verdict);
 }
 
@@ -227,8 +228,8 @@ FileReport report_of(const std::string& path, const CheckOutcome& check_outcome,
   report.successes = verdict.vacuity.ok;
   report.impact = verdict.impact;
 
-  report.headline = without_controls(headline_of_check(path, check_outcome));
-  report.body = without_controls(prose_of(check_outcome, seconds));
+  report.headline = printable(headline_of_check(path, check_outcome));
+  report.body = prose_of(check_outcome, seconds);
   report.json = check_json(path, check_outcome);
   report.dot = check_outcome.dot;
   return report;
@@ -258,7 +259,7 @@ FileReport bad_input(const std::string& path, const std::string& problem) {
 
 FileReport out_of_reach(const std::string& path, const std::string& reason) {
   FileReport report = unchecked_file(path, Outcome::unknown, reason, path + ": unknown");
-  report.body = unwrapped_text({{"unknown", reason}});
+  report.body = unwrapped_text({{"unknown", printable(reason)}});
   return report;
 }
 

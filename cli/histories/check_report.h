@@ -24,10 +24,10 @@ struct CheckOutcome {
   checkers::Verdict verdict;
   /// The history is set only for a log. It provides the names of the clients.
   std::optional<checkers::LogHistory> history;
-  std::string details;  // The findings in prose, with their witnesses.
+  std::string details;  // The findings in printable prose, with their witnesses.
   /// Additional lines for the report's header, such as the algorithm and what was ruled out.
   std::vector<reports::Row> said;
-  std::vector<std::string> not_checked;  // What the verdict says nothing about.
+  std::vector<std::string> not_checked;  // What the verdict says nothing about, printable.
   std::vector<std::string> unmet;
   nlohmann::ordered_json extra = nlohmann::ordered_json::object();
   std::string dot;

@@ -139,9 +139,7 @@ void add_convert(CLI::App& app, ConvertOptions& options, Command& command) {
 }  // namespace
 
 void add_history_commands(CLI::App& app, CommandLine& line) {
-  auto& check_options = line.keep<CheckOptions>();
-  check_options.command = line.text;
-  add_check(app, check_options, line.command);
+  add_check(app, line.keep<CheckOptions>(), line.command);
   add_convert(app, line.keep<ConvertOptions>(), line.command);
 }
 

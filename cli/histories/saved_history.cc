@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/names/printable.h"
 #include "base/stable_sort.h"
 #include "checkers/finding_list.h"
 #include "cli/histories/check_fit.h"
@@ -48,8 +49,8 @@ void check_saved_properties(const checkers::HistoryFile& file, bool is_allowed,
   harness::PropertyResults ran = harness::run_property_commands(file.history(), operations);
   for (checkers::Finding& finding : ran.findings) {
     if (finding.anomaly == checkers::anomaly::property_not_checked) {
-      withhold_verdict(outcome.verdict,
-                       outcome.not_checked.emplace_back(to_text(finding.sentence)));
+      withhold_verdict(outcome.verdict, to_text(finding.sentence));
+      outcome.not_checked.push_back(printable(to_text(finding.sentence)));
     } else {
       found.add({std::move(finding)});
     }
@@ -160,8 +161,8 @@ Result<> check_saved_history(checkers::HistoryFile file, const FileTask& task,
       "what only the run can see: the servers' inner state, and progress");
   check_saved_properties(file, task.allows_commands, outcome);
   if (guarantees.log) outcome.history = std::move(file.log);
-  outcome.details =
-      reports::findings_text(outcome.verdict, outcome.history ? &*outcome.history : nullptr);
+  outcome.details = reports::printable_findings_text(outcome.verdict,
+                                                     outcome.history ? &*outcome.history : nullptr);
   return {};
 }
 
