@@ -48,7 +48,8 @@ void check_order(const QueueValues& found, std::span<const Item> items, Decision
   }
 }
 
-Decision judge_queue(const QueueValues& found, std::span<const Item> items, Decision decision) {
+Decision check_queue_rules(const QueueValues& found, std::span<const Item> items,
+                           Decision decision) {
   check_order(found, items, decision);
   if (decision.valid) check_empties(found, items, decision);
   return decision;
@@ -64,11 +65,11 @@ std::optional<Decision> Queue::decide(std::span<const QueueOperation> operations
   if (!decision.valid) return decision;
 
   assign_unknown_takes(unreturned_rows(*found), items, *found);
-  const Decision of_all = judge_queue(*found, items, decision);
+  const Decision of_all = check_queue_rules(*found, items, decision);
   if (of_all.valid || found->unknown_takes.empty()) return of_all;
 
   // A violation among the returned values has a shorter proof, without any indefinite take.
-  const Decision of_returned = judge_queue(only_returned(*found), items, decision);
+  const Decision of_returned = check_queue_rules(only_returned(*found), items, decision);
   return of_returned.valid ? of_all : of_returned;
 }
 

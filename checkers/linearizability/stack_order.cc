@@ -251,8 +251,8 @@ class StackOrder {
 };
 
 // Makes the decision invalid unless the values, with their takes as given, fit a stack.
-std::vector<StackRun> judge_stack(const QueueValues& found, std::span<const Item> items,
-                                  Decision& decision) {
+std::vector<StackRun> check_stack_rules(const QueueValues& found, std::span<const Item> items,
+                                        Decision& decision) {
   check_empties(found, items, decision);
   if (!decision.valid) return {};
 
@@ -270,7 +270,7 @@ bool fits_with_pops_in_order(QueueValues found, std::span<const Item> items,
   for (const PopDeadline& deadline : deadlines) rows.push_back(deadline.row);
   assign_unknown_takes(rows, items, found);
   Decision decision;
-  judge_stack(found, items, decision);
+  check_stack_rules(found, items, decision);
   return decision.valid;
 }
 
@@ -283,11 +283,11 @@ std::optional<Decision> Stack::decide(std::span<const QueueOperation> operations
   if (!found) return std::nullopt;
   if (!decision.valid) return decision;
   if (found->unknown_takes.empty()) {
-    judge_stack(*found, items, decision);
+    check_stack_rules(*found, items, decision);
     return decision;
   }
 
-  std::vector<StackRun> runs = judge_stack(only_returned(*found), items, decision);
+  std::vector<StackRun> runs = check_stack_rules(only_returned(*found), items, decision);
   if (!decision.valid) return decision;
   std::vector<PopDeadline> deadlines = pop_deadlines(*found, items, std::move(runs));
   std::ranges::sort(deadlines, {},
