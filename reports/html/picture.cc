@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <set>
 
-#include "reports/explanation_text.h"
 #include "reports/html/markup.h"
 
 namespace faultline::reports {
