@@ -1,6 +1,7 @@
 faultline_component(broker_system
-  SUBFOLDERS . cluster faults liveness monitors explain property
-  COLD system.cc monitors/file_monitor.cc cluster/real_brokers.cc property/*.cc
+  SUBFOLDERS . cluster faults liveness monitors monitors/coordinators monitors/logs
+    monitors/metadata explain property
+  COLD system.cc monitors/logs/file_monitor.cc cluster/real_brokers.cc property/*.cc
     explain/loss_steps.cc explain/property_plot.cc explain/quorum_events.cc explain/report_panels.cc
     explain/server_log.cc explain/transaction_*.cc explain/violations.cc
   WARM faults

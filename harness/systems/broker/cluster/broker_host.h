@@ -11,7 +11,7 @@
 #include "harness/run/restart_plan.h"
 #include "harness/systems/broker/broker_state.h"
 #include "harness/systems/broker/cluster/cluster_plan.h"
-#include "harness/systems/broker/monitors/log_monitor.h"
+#include "harness/systems/broker/monitors/logs/log_monitor.h"
 #include "harness/systems/broker/monitors/process_monitor.h"
 #include "harness/systems/broker_disks/log_erasure_monitor.h"
 #include "harness/systems/quorum/history_monitor.h"

@@ -7,7 +7,7 @@
 
 #include "harness/run/servers.h"
 #include "harness/systems/broker/cluster/broker_host.h"
-#include "harness/systems/broker/monitors/commit_monitor.h"
+#include "harness/systems/broker/monitors/logs/commit_monitor.h"
 
 namespace faultline::harness {
 

@@ -16,7 +16,7 @@
 #include <span>
 #include <vector>
 
-#include "harness/systems/broker/monitors/commit_monitor.h"
+#include "harness/systems/broker/monitors/logs/commit_monitor.h"
 
 namespace faultline::harness {
 

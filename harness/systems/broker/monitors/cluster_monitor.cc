@@ -9,7 +9,7 @@
 #include "checkers/invariants/partition_finding.h"
 #include "harness/systems/broker/cluster/cluster_plan.h"
 #include "harness/systems/broker/faults/replaceable.h"
-#include "harness/systems/broker/monitors/compacted_replica.h"
+#include "harness/systems/broker/monitors/logs/compacted_replica.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/server_settings.h"
 #include "sim/hash.h"

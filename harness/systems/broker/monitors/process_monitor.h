@@ -3,9 +3,9 @@
 #pragma once
 
 #include "checkers/invariants/broker_sessions.h"
-#include "harness/systems/broker/monitors/answer_monitor.h"
-#include "harness/systems/broker/monitors/coordinator_monitor.h"
-#include "harness/systems/broker/monitors/segment_monitor.h"
+#include "harness/systems/broker/monitors/coordinators/answer_monitor.h"
+#include "harness/systems/broker/monitors/coordinators/coordinator_monitor.h"
+#include "harness/systems/broker/monitors/logs/segment_monitor.h"
 
 namespace faultline::harness {
 

@@ -1,4 +1,4 @@
-#include "harness/systems/broker/monitors/retention_monitor.h"
+#include "harness/systems/broker/monitors/logs/retention_monitor.h"
 
 #include <algorithm>
 #include <memory>

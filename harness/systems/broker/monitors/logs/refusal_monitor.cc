@@ -1,4 +1,4 @@
-#include "harness/systems/broker/monitors/refusal_monitor.h"
+#include "harness/systems/broker/monitors/logs/refusal_monitor.h"
 
 #include <fmt/format.h>
 

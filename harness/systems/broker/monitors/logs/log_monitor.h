@@ -21,7 +21,7 @@
 #include "checkers/invariants/log_invariants.h"
 #include "checkers/invariants/producer_invariants.h"
 #include "harness/systems/broker/broker_state.h"
-#include "harness/systems/broker/monitors/restart_monitor.h"
+#include "harness/systems/broker/monitors/logs/restart_monitor.h"
 
 namespace faultline::harness {
 

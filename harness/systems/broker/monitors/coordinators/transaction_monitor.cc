@@ -1,10 +1,10 @@
-#include "harness/systems/broker/monitors/transaction_monitor.h"
+#include "harness/systems/broker/monitors/coordinators/transaction_monitor.h"
 
 #include <vector>
 
 #include "broker/coordinator/transaction_coordinator.h"
 #include "broker/metadata/topic_name.h"
-#include "harness/systems/broker/monitors/commit_monitor.h"
+#include "harness/systems/broker/monitors/logs/commit_monitor.h"
 
 namespace faultline::harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/systems/broker/monitors/segment_monitor.h"
+#include "harness/systems/broker/monitors/logs/segment_monitor.h"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 #include "broker/log/trace_points.h"
 #include "broker/replica/repair/durable_extents.h"
 #include "broker/replica/trace_points.h"
-#include "harness/systems/broker/monitors/log_monitor.h"
+#include "harness/systems/broker/monitors/logs/log_monitor.h"
 
 namespace faultline::harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/systems/broker/monitors/compacted_replica.h"
+#include "harness/systems/broker/monitors/logs/compacted_replica.h"
 
 #include <algorithm>
 

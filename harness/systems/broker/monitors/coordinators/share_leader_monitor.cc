@@ -3,7 +3,7 @@
 
 #include "base/random.h"
 #include "broker/share/manager.h"
-#include "harness/systems/broker/monitors/share_monitor.h"
+#include "harness/systems/broker/monitors/coordinators/share_monitor.h"
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/differences.h"
 

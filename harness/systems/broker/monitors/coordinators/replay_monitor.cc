@@ -1,4 +1,4 @@
-#include "harness/systems/broker/monitors/replay_monitor.h"
+#include "harness/systems/broker/monitors/coordinators/replay_monitor.h"
 
 #include <algorithm>
 

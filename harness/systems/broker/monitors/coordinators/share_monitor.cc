@@ -1,4 +1,4 @@
-#include "harness/systems/broker/monitors/share_monitor.h"
+#include "harness/systems/broker/monitors/coordinators/share_monitor.h"
 
 #include <algorithm>
 

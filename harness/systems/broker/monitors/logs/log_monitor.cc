@@ -1,9 +1,9 @@
-#include "harness/systems/broker/monitors/log_monitor.h"
+#include "harness/systems/broker/monitors/logs/log_monitor.h"
 
 #include "broker/protocol/record.h"
 #include "broker/protocol/record_batch.h"
 #include "harness/systems/broker/cluster/cluster_plan.h"
-#include "harness/systems/broker/monitors/compacted_replica.h"
+#include "harness/systems/broker/monitors/logs/compacted_replica.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/payload.h"
 

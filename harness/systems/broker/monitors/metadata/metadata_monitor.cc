@@ -1,4 +1,4 @@
-#include "harness/systems/broker/monitors/metadata_monitor.h"
+#include "harness/systems/broker/monitors/metadata/metadata_monitor.h"
 
 #include <iterator>
 

@@ -12,7 +12,7 @@
 
 #include "broker/metadata/image.h"
 #include "checkers/invariants/metadata_watch.h"
-#include "harness/systems/broker/monitors/commit_monitor.h"
+#include "harness/systems/broker/monitors/logs/commit_monitor.h"
 
 namespace faultline::harness {
 

@@ -1,4 +1,4 @@
-#include "harness/systems/broker/monitors/file_monitor.h"
+#include "harness/systems/broker/monitors/logs/file_monitor.h"
 
 #include <algorithm>
 #include <set>

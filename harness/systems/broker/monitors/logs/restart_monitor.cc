@@ -1,4 +1,4 @@
-#include "harness/systems/broker/monitors/restart_monitor.h"
+#include "harness/systems/broker/monitors/logs/restart_monitor.h"
 
 #include <algorithm>
 #include <iterator>

@@ -16,7 +16,7 @@
 #include "broker/metadata/image.h"
 #include "checkers/invariants/decision_watch.h"
 #include "harness/systems/broker/broker_state.h"
-#include "harness/systems/broker/monitors/commit_monitor.h"
+#include "harness/systems/broker/monitors/logs/commit_monitor.h"
 
 namespace faultline::harness {
 

@@ -1,4 +1,4 @@
-#include "harness/systems/broker/monitors/answer_monitor.h"
+#include "harness/systems/broker/monitors/coordinators/answer_monitor.h"
 
 #include "broker/log/trace_points.h"
 #include "broker/metadata/topic_name.h"

@@ -7,8 +7,8 @@
 #include "checkers/invariants/group_steps.h"
 #include "checkers/invariants/transaction_steps.h"
 #include "harness/systems/broker/broker_state.h"
-#include "harness/systems/broker/monitors/answer_monitor.h"
-#include "harness/systems/broker/monitors/share_monitor.h"
+#include "harness/systems/broker/monitors/coordinators/answer_monitor.h"
+#include "harness/systems/broker/monitors/coordinators/share_monitor.h"
 
 namespace faultline::harness {
 

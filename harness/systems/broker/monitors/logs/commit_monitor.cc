@@ -1,10 +1,10 @@
-#include "harness/systems/broker/monitors/commit_monitor.h"
+#include "harness/systems/broker/monitors/logs/commit_monitor.h"
 
 #include <algorithm>
 
 #include "broker/catalog/counters.h"
 #include "harness/systems/broker/cluster/cluster_plan.h"
-#include "harness/systems/broker/monitors/log_monitor.h"
+#include "harness/systems/broker/monitors/logs/log_monitor.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 

@@ -1,4 +1,4 @@
-#include "harness/systems/broker/monitors/histories.h"
+#include "harness/systems/broker/monitors/metadata/histories.h"
 
 #include <algorithm>
 #include <optional>

@@ -9,7 +9,7 @@
 #include "broker/node/broker.h"
 #include "checkers/invariants/restart_watch.h"
 #include "harness/systems/broker/broker_state.h"
-#include "harness/systems/broker/monitors/commit_monitor.h"
+#include "harness/systems/broker/monitors/logs/commit_monitor.h"
 
 namespace faultline::harness {
 

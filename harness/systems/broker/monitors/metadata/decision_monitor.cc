@@ -1,4 +1,4 @@
-#include "harness/systems/broker/monitors/decision_monitor.h"
+#include "harness/systems/broker/monitors/metadata/decision_monitor.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "harness/systems/broker/monitors/coordinator_monitor.h"
+#include "harness/systems/broker/monitors/coordinators/coordinator_monitor.h"
 
 #include "base/random.h"
 #include "broker/config/group_config.h"
