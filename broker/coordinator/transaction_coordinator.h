@@ -40,6 +40,7 @@ class TransactionCoordinator {
 
   const TransactionHost& host() const { return host_; }
   Shards& shards() { return shards_; }
+  const Shards& shards() const { return shards_; }
   AddPartitionsToTxnManager& add_partitions_manager() { return add_partitions_manager_; }
   /// Returns whether transaction.coordinator.max.bytes refuses new ids or wide transactions.
   bool is_full() const;

@@ -128,25 +128,31 @@ class Broker {
   /// or is about to.
   const metadata::ClusterImage& image() const { return metadata_.image(); }
   control::MetadataLog& metadata() { return metadata_; }
+  const control::MetadataLog& metadata() const { return metadata_; }
   quorum::Node& quorum() { return *quorum_; }
+  const quorum::Node& quorum() const { return *quorum_; }
   /// Returns the channel to the active controller, wherever it is.
   control::ControllerChannel& controller() { return *channel_; }
   /// Returns this process's controller, active or not, or nullptr if the process lacks the
   /// controller role.
   control::ControllerService* controller_service() { return service_.get(); }
+  const control::ControllerService* controller_service() const { return service_.get(); }
   Replicas& replicas() { return *replicas_; }
+  const Replicas& replicas() const { return *replicas_; }
   PeerConnections& peers() const { return *peers_; }
   /// Returns an id that no producer has. Suspends now and then. Errors:
   /// COORDINATOR_LOAD_IN_PROGRESS (the controller has not responded).
   Outcome<std::int64_t> new_producer_id();
   coordinator::GroupCoordinator& groups() { return *groups_; }
   coordinator::TransactionCoordinator& transactions() { return *transactions_; }
+  const coordinator::TransactionCoordinator& transactions() const { return *transactions_; }
   share::Manager& shares() { return *shares_; }
   Lifecycle& lifecycle() { return *lifecycle_; }
   const Lifecycle& lifecycle() const { return *lifecycle_; }
   const Uuid& directory_id() const { return directory_->directory_id(); }
   /// The data directories: their paths, their space, and which of them are offline.
   LogDirectories& log_directories() { return directory_->partitions().directories(); }
+  const LogDirectories& log_directories() const { return directory_->partitions().directories(); }
   StrayLogs& strays() { return directory_->partitions().strays(); }
 
  private:

@@ -22,6 +22,7 @@
 #include <optional>
 #include <set>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "broker/controller/requests.h"
@@ -120,6 +121,14 @@ class Replicas {
   /// Returns all partitions that are not offline. The pointers are shared, so the caller may
   /// suspend while it iterates.
   std::vector<std::shared_ptr<Partition>> partitions() const;
+  /// Calls `visit(partition, has_bad_log)` for the same partitions, in the order of their ids, and
+  /// copies nothing. `visit` must not suspend.
+  template <class Visit>
+  void for_each_partition(Visit&& visit) const {
+    for (const auto& [id, slot] : slots_) {
+      if (slot.partition != nullptr) visit(std::as_const(*slot.partition), slot.bad_log);
+    }
+  }
   /// Returns whether a log is being created, opened or removed.
   bool is_changing_logs() const;
   /// Returns the partitions whose logs cannot be opened.

@@ -77,8 +77,7 @@ void compare_producers(const PartitionView& view, const ReplicaMarks& a, const R
 
 /// Tracks the replicas that have stayed in the ISR since the current leader epoch was first
 /// observed.
-void CommitWatch::note_members(const PartitionView& view) {
-  Members& members = members_[view.partition];
+void CommitWatch::note_members(const PartitionView& view, Members& members) {
   if (members.leader_epoch != view.leader_epoch)
     members = {view.leader_epoch, {view.isr.begin(), view.isr.end()}};
   std::erase_if(members.from_before, [&](std::int32_t node) { return !contains(view.isr, node); });
@@ -86,18 +85,18 @@ void CommitWatch::note_members(const PartitionView& view) {
 
 /// Checks the replicas that joined the ISR during the current leader epoch. Each must have caught
 /// up to the epoch's start offset.
-void CommitWatch::check_joined(const PartitionView& view, std::span<const ReplicaMarks> replicas,
-                               std::vector<Finding>& findings) const {
+void CommitWatch::check_joined(const PartitionView& view, const Members& members,
+                               std::span<const ReplicaMarks> replicas,
+                               std::vector<Finding>& findings) {
   const auto leader = std::find_if(replicas.begin(), replicas.end(),
                                    [&](const auto& replica) { return leads_now(view, replica); });
   if (leader == replicas.end() || leader->epochs.empty() ||
       leader->epochs.back().epoch != view.leader_epoch)
     return;
 
-  const std::set<std::int32_t>& from_before = members_.at(view.partition).from_before;
   for (const ReplicaMarks& replica : replicas) {
     const bool joined = replica.registered && contains(view.isr, replica.node) &&
-                        !from_before.contains(replica.node);
+                        !members.from_before.contains(replica.node);
     if (!joined || replica.safe_end >= leader->epochs.back().start) continue;
     add(findings, anomaly::joined_too_early, view.partition,
         "{} has joined the ISR in leader epoch {}, which starts at {} on {}, and has only what is "
@@ -112,7 +111,7 @@ std::vector<Finding> CommitWatch::observe(const PartitionView& view,
                                           std::int64_t acknowledged_end,
                                           std::int64_t deleted_below) {
   std::vector<Finding> findings;
-  Committed& committed = committed_[view.partition];
+  auto& [committed, members] = known_[view.partition];
   if (acknowledged_end > committed.end) committed = {acknowledged_end, -1};
   for (const ReplicaMarks& replica : replicas) {
     if (replica.leads && replica.high_watermark > replica.safe_end) {
@@ -132,8 +131,8 @@ std::vector<Finding> CommitWatch::observe(const PartitionView& view,
     if (replica.high_watermark > committed.end) committed = {replica.high_watermark, replica.node};
   }
 
-  note_members(view);
-  check_joined(view, replicas, findings);
+  note_members(view, members);
+  check_joined(view, members, replicas, findings);
 
   const ReplicaMarks* first = nullptr;
   for (const ReplicaMarks& replica : replicas) {

@@ -90,12 +90,15 @@ class CommitWatch {
     // The replicas that were in the ISR at every observation since this epoch began.
     std::set<std::int32_t> from_before;
   };
-  void note_members(const PartitionView& view);
-  void check_joined(const PartitionView& view, std::span<const ReplicaMarks> replicas,
-                    std::vector<Finding>& findings) const;
+  struct Known {
+    Committed committed{};
+    Members members{};
+  };
+  static void note_members(const PartitionView& view, Members& members);
+  static void check_joined(const PartitionView& view, const Members& members,
+                           std::span<const ReplicaMarks> replicas, std::vector<Finding>& findings);
 
-  std::map<Subject, Committed> committed_;
-  std::map<Subject, Members> members_;
+  std::map<Subject, Known> known_;
 };
 
 }  // namespace faultline::checkers

@@ -1,18 +1,14 @@
-// What the monitors of our simulated brokers share, in addition to the state of any Kafka run.
+// The state of a Kafka run on our simulated brokers. It adds the conditions under which their
+// invariants hold. Each monitor has its own tables.
 #pragma once
 
-#include <memory>
-#include <tuple>
+#include <string>
+#include <vector>
 
 #include "checkers/invariants/log_invariants.h"
-#include "harness/systems/broker/faults/damage_ledger.h"
 #include "harness/systems/kafka/run_state.h"
 
 namespace faultline::harness {
-
-struct RunningServer;
-struct ShareHandovers;
-struct ShareListener;
 
 struct BrokerState final : RunState {
   explicit BrokerState(Run& of_run);
@@ -33,27 +29,6 @@ struct BrokerState final : RunState {
   /// Kafka syncs nothing. So a broker that is like it has them only if no fault loses unsynced
   /// data.
   const bool has_invariants;
-  std::function<std::vector<RunningServer>()> running_servers;
-
-  // These members change, and exist only in memory.
-  /// Like `gone_below`, from the moment at which a broker gives that response.
-  std::map<TopicIdPartition, std::int64_t> confirmed_starts;
-  DamageLedger damage;
-  std::shared_ptr<ShareHandovers> share_handovers;  // The ShareMonitors of all brokers share it.
-  const ShareListener* share_listener = nullptr;
-  /// Replicas that the controller removed from a broker, by partition and node id. The value is
-  /// true if the replica was added again. Even then, the entry stays until the broker's logs have
-  /// been read in full, because the broker may restart with its old log and drop it only later.
-  std::map<std::pair<checkers::Subject, std::int32_t>, bool> taken_away;
-  /// The ISR members that leaders have proposed. Each entry holds the partition, its partition
-  /// epoch, and the member's broker epoch.
-  std::set<std::tuple<TopicPartition, std::int64_t, std::int64_t>> vouched_for;
-  /// The highest watermark that any leader has had, by the name of the partition.
-  std::map<std::string, std::int64_t> highest_watermarks;
-  /// The abstract states that groups and transactions have been in.
-  std::set<std::uint64_t> coordinator_states;
-  /// The names of the partitions in which a replica has let an idle producer expire.
-  std::set<std::string> with_expired_producers;
 };
 
 }  // namespace faultline::harness

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 
+#include "harness/systems/broker/monitors/scope.h"
 #include "harness/systems/broker/monitors/share_listener.h"
 #include "harness/systems/kafka/deployment.h"
 
@@ -27,6 +28,6 @@ struct BrokerInsides {
   ShareListener share_listener;
 };
 
-std::unique_ptr<Deployment> deploy_simulated_brokers(Run& run);
+std::unique_ptr<Deployment> deploy_simulated_brokers(Run& run, MonitorScope scope);
 
 }  // namespace faultline::harness

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "harness/systems/broker/monitors/abstract_states.h"
-#include "harness/systems/broker/monitors/cluster_monitor.h"
+#include "harness/systems/broker/faults/target_nodes.h"
+#include "harness/systems/broker/liveness/convergence.h"
 #include "harness/systems/broker/monitors/snapshot.h"
 #include "harness/systems/kafka/spec/like.h"
 
@@ -23,33 +23,6 @@ bool is_at_rest(const metadata::PartitionRecord& partition, bool restores_leader
           (!restores_leaders || partition.leader == partition.replicas.front()));
 }
 
-Stability stability_of(const BrokerState& state, std::span<const RunningServer> servers) {
-  Stability stability{.disturbances = state.run.faults_begun()};
-  if (servers.size() < state.run.topology.servers.size() || !state.run.faults_in_force().empty())
-    return stability;
-
-  const metadata::ClusterImage& newest = *newest_image(servers);
-  stability.is_healthy = std::ranges::all_of(
-      newest.brokers(), [&](const auto& broker) { return newest.active(broker.first); });
-  stability.is_settled = stability.is_healthy;
-
-  const raft::Core& first = servers.front().broker->quorum().core();
-  for (const RunningServer& server : servers) {
-    const raft::Core& core = server.broker->quorum().core();
-    stability.disturbances += server.incarnation + static_cast<std::uint64_t>(core.term().value());
-    const bool agrees = core.leader() && core.term() == first.term() &&
-                        server.broker->image().applied() == newest.applied();
-    stability.is_settled =
-        stability.is_settled && agrees && core.commit_index() == core.log().last().index;
-  }
-
-  for (const auto& [id, topic] : newest.topics()) {
-    for (const metadata::PartitionRecord& partition : topic.partitions)
-      stability.is_settled = stability.is_settled && is_at_rest(partition, state.restores_leaders);
-  }
-  return stability;
-}
-
 /// Returns whether the broker knows `newest`, and no longer leads or follows an older topic of the
 /// same name.
 bool has_moved_on(const RunningServer& server, const metadata::TopicImage& newest) {
@@ -67,7 +40,7 @@ bool has_moved_on(const RunningServer& server, const metadata::TopicImage& newes
 }  // namespace
 
 std::vector<std::int32_t> MemoryView::ids_of(const Target& target) const {
-  std::vector<std::int32_t> ids = harness::ids_of(target, brokers_.running(), state_.damage);
+  std::vector<std::int32_t> ids = harness::ids_of(target, cluster_.running(), cluster_.damage());
   // No fault may wipe the disk of a server that is being made a voter. With two voters, both are
   // needed to remove one of them again.
   if (target.kind == Target::Kind::replaceable_broker) {
@@ -81,9 +54,45 @@ std::vector<std::int32_t> MemoryView::ids_of(const Target& target) const {
   return ids;
 }
 
+bool MemoryView::are_partitions_at_rest(const RunningServer& source) {
+  const ImageVersion version = ImageVersion::of(source);
+  if (at_rest_.first == version && cluster_.skips_unchanged()) return at_rest_.second;
+  at_rest_ = {version, true};
+  for (const auto& [id, topic] : source.broker->image().topics()) {
+    for (const metadata::PartitionRecord& partition : topic.partitions)
+      at_rest_.second = at_rest_.second && is_at_rest(partition, state_.restores_leaders);
+  }
+  return at_rest_.second;
+}
+
+Stability MemoryView::stability_of(RunningServers servers) {
+  Stability stability{.disturbances = state_.run.faults_begun()};
+  if (servers.size() < state_.run.topology.servers.size() || !state_.run.faults_in_force().empty())
+    return stability;
+
+  const RunningServer& source = *best_informed(servers);
+  const metadata::ClusterImage& newest = source.broker->image();
+  stability.is_healthy = std::ranges::all_of(
+      newest.brokers(), [&](const auto& broker) { return newest.active(broker.first); });
+  stability.is_settled = stability.is_healthy;
+
+  const raft::Core& first = servers.front().broker->quorum().core();
+  for (const RunningServer& server : servers) {
+    const raft::Core& core = server.broker->quorum().core();
+    stability.disturbances += server.incarnation + static_cast<std::uint64_t>(core.term().value());
+    const bool agrees = core.leader() && core.term() == first.term() &&
+                        server.broker->image().applied() == newest.applied();
+    stability.is_settled =
+        stability.is_settled && agrees && core.commit_index() == core.log().last().index;
+  }
+
+  stability.is_settled = stability.is_settled && are_partitions_at_rest(source);
+  return stability;
+}
+
 Stability MemoryView::stability() {
-  Stability current = stability_of(
-      state_, brokers_.are_ready() ? brokers_.running() : std::vector<RunningServer>());
+  Stability current =
+      stability_of(brokers_.are_ready() ? cluster_.running() : std::vector<RunningServer>());
   if (!is_like_kafka(state_.scenario)) current.fetch_backoff = ReplicasConfig{}.fetch_backoff;
 
   const bool has_recovered = last_.is_settled && last_.disturbances == current.disturbances;
@@ -94,22 +103,28 @@ Stability MemoryView::stability() {
 }
 
 LivenessFailure MemoryView::not_converged() const {
-  const std::vector<RunningServer> servers = brokers_.running();
+  const std::vector<RunningServer> servers = cluster_.running();
+  const auto all_count = [](std::int32_t) { return true; };
+  if (servers.empty()) return harness::not_converged({}, servers, all_count);
+
+  auto& [as_of, missing] = not_converged_;
+  const ImageVersion version = ImageVersion::of(*best_informed(servers));
+  if (std::exchange(as_of, version) == version && cluster_.skips_unchanged()) return missing;
   const std::vector<TopicPartition> all = state_.partitions_of({});
-  const LivenessFailure missing =
-      harness::not_converged(all, servers, [](std::int32_t) { return true; });
-  return missing.empty() ? not_as_asked(state_.scenario, all, servers) : missing;
+  missing = harness::not_converged(all, servers, all_count);
+  if (missing.empty()) missing = not_as_asked(state_, all, servers);
+  return missing;
 }
 
 Uuid MemoryView::topic_id(const std::string& name) const {
-  return newest_image(brokers_.running())->topic(name)->id;
+  return newest_image(cluster_.running())->topic(name)->id;
 }
 
 // An older topic commits no records once too few brokers may still host it. A broker that has
 // applied the newest topic never goes back, because a restarted broker leads and follows only on
 // newer metadata.
 std::optional<Uuid> MemoryView::sole_topic(const std::string& name) const {
-  const std::vector<RunningServer> servers = brokers_.running();
+  const std::vector<RunningServer> servers = cluster_.running();
   const metadata::ClusterImage* image = newest_image(servers);
   const metadata::TopicImage* newest = image == nullptr ? nullptr : image->topic(name);
   if (newest == nullptr) return std::nullopt;
@@ -124,7 +139,7 @@ std::optional<Uuid> MemoryView::sole_topic(const std::string& name) const {
 
 std::vector<ServedLog> MemoryView::served_logs(const TopicPartition& partition) const {
   std::vector<ServedLog> logs;
-  for (const RunningServer& server : brokers_.running()) {
+  for (const RunningServer& server : cluster_.running()) {
     if (!server.broker->config().has_broker_role()) continue;
     const metadata::TopicImage* topic = server.broker->image().topic(partition.topic);
     if (topic == nullptr) continue;
@@ -138,7 +153,7 @@ std::vector<ServedLog> MemoryView::served_logs(const TopicPartition& partition) 
 }
 
 std::optional<std::int64_t> MemoryView::replica_lag(const TopicPartition& partition) const {
-  const std::vector<RunningServer> servers = brokers_.running();
+  const std::vector<RunningServer> servers = cluster_.running();
   const metadata::ClusterImage* image = newest_image(servers);
   const metadata::TopicImage* topic = image == nullptr ? nullptr : image->topic(partition.topic);
   const metadata::PartitionRecord* record =
@@ -159,7 +174,7 @@ std::optional<std::int64_t> MemoryView::replica_lag(const TopicPartition& partit
 }
 
 std::vector<reports::Row> MemoryView::status() const {
-  return status_of(snapshot_of(state_, brokers_.running()));
+  return status_of(snapshot_of(state_.spec, cluster_.running()));
 }
 
 }  // namespace faultline::harness

@@ -85,7 +85,7 @@ Topology BrokerSystem::topology(const Scenario& scenario) const {
 std::unique_ptr<Deployment> BrokerSystem::deploy(Run& run) const {
   if (run.scenario.real) return deploy_observed_brokers(run, add_real_brokers(run));
   return has_program_brokers(run.scenario) ? KafkaSystem::deploy(run)
-                                           : deploy_simulated_brokers(run);
+                                           : deploy_simulated_brokers(run, MonitorScope::changes);
 }
 
 Result<std::vector<std::string>> BrokerSystem::fit_to_real_servers(Scenario& scenario) const {

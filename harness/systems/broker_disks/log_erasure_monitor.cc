@@ -160,7 +160,8 @@ std::optional<std::int64_t> LogErasureMonitor::first_unexplained(sim::NodeId nod
                                                                  std::uint64_t kept_bytes,
                                                                  std::string_view successor) const {
   const std::optional<Slice> file = run_.world.peek(node, path);
-  if (!file) return std::nullopt;
+  // Most erased files are checkpoints, which begin with no batch.
+  if (!file || !read_batch_header(file->bytes())) return std::nullopt;
   std::vector<BatchHeader> batches =
       intact_batches(*file, run_.world.file_state(node, path)->flipped_bytes).headers;
   if (batches.empty()) return std::nullopt;

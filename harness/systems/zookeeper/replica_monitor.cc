@@ -143,7 +143,9 @@ void ReplicaMonitor::applied(const std::string& server, const zookeeper::State& 
     if (state_.run.events.has_listener()) tell(transaction, outcome, command.kind == Kind::open);
     if (model_) model_->apply(transaction);
     transactions.push_back(std::move(transaction));
-  } else if (const auto& first = transactions.rbegin()[state_.newest_zxid() - replica.zxid];
+  } else if (const auto& first =
+                 transactions[transactions.size() - 1 -
+                              static_cast<std::size_t>(state_.newest_zxid() - replica.zxid)];
              first.changes != transaction.changes || first.ended != transaction.ended) {
     report(server, replica.zxid, "another transaction than the first server that applied it");
   }

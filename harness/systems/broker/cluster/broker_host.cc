@@ -5,10 +5,7 @@
 
 #include "broker/metadata/features.h"
 #include "broker/server/run_broker.h"
-#include "broker/share/manager.h"
-#include "harness/systems/broker/monitors/coordinators/replay_monitor.h"
-#include "harness/systems/broker/monitors/logs/file_monitor.h"
-#include "harness/systems/broker/monitors/share_listener.h"
+#include "harness/systems/broker/monitors/watched_cluster.h"
 #include "harness/systems/broker_disks/second_disk.h"
 #include "harness/systems/kafka/cluster/secure_cluster.h"
 #include "harness/systems/kafka/spec/server_settings.h"
@@ -37,12 +34,7 @@ bool is_damage(const Error& error) { return error == Errc::corrupt || error == E
 
 void BrokerHost::set_node(sim::NodeId node) {
   node_ = node;
-  if (!state_.has_invariants) return;
-  durability_.emplace(state_.run, node,
-                      [this](checkers::Finding finding) { state_.report({std::move(finding)}); });
-  durability_->is_unplugged = [this](std::string_view path) {
-    return second_failed_ && path.starts_with(second_disk_prefix);
-  };
+  watched_.added(*this);
 }
 
 void BrokerHost::run(Env& env) {
@@ -61,8 +53,7 @@ void BrokerHost::run(Env& env) {
   const Leave leave{*this};
 
   ++incarnation_;
-  process_.reset();
-  if (durability_) durability_->started();
+  watched_.started(*this);
   opened_ = false;
   restart_ = {state_.run, operator_delay};
   stop_ = &stop;
@@ -116,8 +107,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
   }
 
   Event look;
-  // A fault may replace the second disk while this process still has the old one.
-  std::string root = second_root();
+  mounted_root_ = second_root();
   BrokerWatch watch;
   watch.on_opened = [&](Broker& broker) {
     broker_ = &broker;
@@ -128,18 +118,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
         state_.unexpected_error(name(), "faulty-voter",
                                 "a member of the quorum is faulty: " + to_string(why));
     });
-    histories_.watch(name(), broker.quorum());
-    erasures_.note_opened(node_, broker);
-    if (broker.config().has_broker_role())
-      broker.shares().observe([this](const share::Observation& seen) {
-        state_.share_listener->decided(node_id(), seen);
-      });
-    if (!state_.checks_invariants()) return;
-    broker.quorum().on_step([this](const raft::Core& core, const raft::Effects& effects) {
-      votes_.stepped(core, effects);
-    });
-    process_.emplace(state_, *durability_, node_, broker, std::move(root));
-    if (broker.config().has_broker_role()) monitor_.check_all(incarnation_, broker);
+    watched_.opened(*this, broker);
   };
 
   if (state_.has_invariants && config.has_broker_role()) {
@@ -148,10 +127,9 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
         Result<> asked = look.wait(after(env.clock.now(), replay_interval));
         if (!asked && asked.error() != Errc::timed_out) return asked;
         if (!state_.checks_invariants()) return sleep_until(no_deadline);
-        check_coordinators(state_, broker);
+        watched_.read_running(broker);
         if (!asked) continue;
-        monitor_.check_producers(broker);
-        check_files(state_, env, broker);
+        watched_.read_at_rest(env, broker);
         look.reset();
       }
     };
@@ -161,7 +139,7 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
   watch.on_going = [&] {
     broker_ = nullptr;
     look_ = nullptr;
-    state_.share_listener->ended(node_id());
+    watched_.closing(*this);
   };
 
   if (state_.spec.cluster.directories.high == 1 || !config.has_broker_role())
@@ -175,6 +153,10 @@ Result<> BrokerHost::serve(Env& env, Event& stop) {
 
 std::string BrokerHost::second_root() const {
   return std::string(second_disk_prefix) + std::to_string(second_disks_lost_);
+}
+
+bool BrokerHost::is_unplugged(std::string_view path) const {
+  return second_failed_ && path.starts_with(second_disk_prefix);
 }
 
 // The broker formats its original disk itself. The operator formats a replacement disk.
@@ -193,7 +175,9 @@ Result<> BrokerHost::mount_second_disk(Env& env) {
 }
 
 bool BrokerHost::lacks_directory() const {
-  if (broker() == nullptr || broker()->log_directories().all().size() == 1) return false;
+  if (state_.spec.cluster.directories.high == 1 || broker() == nullptr ||
+      broker()->log_directories().all().size() == 1)
+    return false;
   return second_failed_ || broker()->log_directories().offline_count() > 0;
 }
 
@@ -203,7 +187,7 @@ void BrokerHost::fail_directory(Duration lasts, bool is_lost) {
   if (is_lost) ++second_disks_lost_;
 }
 
-void BrokerHost::check_producers() {
+void BrokerHost::check_at_rest() {
   if (broker() != nullptr && look_ != nullptr && broker()->config().has_broker_role()) look_->set();
 }
 
@@ -214,7 +198,7 @@ void BrokerHost::replace_disk() {
   state_.world.schedule(after(state_.now(), restart_.delay(state_.run)), [this] {
     if (state_.world.is_running(node_)) return;
     state_.world.wipe(node_);
-    histories_.forget(name());
+    watched_.wiped(*this);
   });
 }
 
@@ -226,7 +210,7 @@ void BrokerHost::check_end(const Error& error) {
   const auto endangers = [&](const FaultSpec& fault) {
     return endangers_data(scenario, fault.kind, fault);
   };
-  const bool damaged = !scenario.bugs.empty() || state_.damage.affected_quorum(node_id()) ||
+  const bool damaged = !scenario.bugs.empty() || watched_.damage().affected_quorum(node_id()) ||
                        std::ranges::any_of(scenario.faults, endangers);
   if (error.injected || (damaged && is_damage(error))) return;
   state_.unexpected_error(name(), "broker-ended/" + std::string(to_string(error.code)),
@@ -237,7 +221,6 @@ void BrokerHost::tick() {
   Broker* const broker = this->broker();
   if (broker == nullptr || !ready_ || !broker->config().has_broker_role()) return;
 
-  if (state_.checks_invariants()) monitor_.check(incarnation_, *broker);
   if (level_of(broker->image(), metadata::metadata_version) >
       broker->config().metadata_version_max) {
     state_.unexpected_error(

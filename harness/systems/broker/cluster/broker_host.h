@@ -1,56 +1,44 @@
 // Hosts one process of a run's cluster on a simulated node. The host formats the disk, starts the
-// process whenever the node starts, inspects its logs, and acts as the operator who restarts a
-// stopped process.
+// process whenever the node starts, shows it to the monitors, and acts as the operator who
+// restarts a stopped process.
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "broker/node/broker.h"
 #include "harness/run/restart_plan.h"
 #include "harness/systems/broker/broker_state.h"
 #include "harness/systems/broker/cluster/cluster_plan.h"
-#include "harness/systems/broker/monitors/logs/log_monitor.h"
-#include "harness/systems/broker/monitors/process_monitor.h"
-#include "harness/systems/broker_disks/log_erasure_monitor.h"
-#include "harness/systems/quorum/history_monitor.h"
-#include "harness/systems/quorum/vote_monitor.h"
 #include "runtime/env.h"
 #include "runtime/sync.h"
 
 namespace faultline::harness {
 
+class WatchedCluster;
+
 class BrokerHost {
  public:
-  BrokerHost(BrokerState& state, LogMonitor& monitor, VoteMonitor& votes, HistoryMonitor& histories,
-             LogErasureMonitor& erasures, Server server)
-      : state_(state),
-        monitor_(monitor),
-        votes_(votes),
-        histories_(histories),
-        erasures_(erasures),
-        server_(std::move(server)) {}
+  BrokerHost(BrokerState& state, WatchedCluster& watched, Server server)
+      : state_(state), watched_(watched), server_(std::move(server)) {}
   BrokerHost(const BrokerHost&) = delete;
   BrokerHost& operator=(const BrokerHost&) = delete;
 
   /// Runs the node's program.
   void run(Env& env);
-  /// Called many times a second. Inspects the logs, and restarts a broker that could not open a
-  /// log, as an operator would have to. The timeout before a restart grows, because the problem may
-  /// be permanent.
+  /// Called many times a second. Restarts a broker that could not open a log, as an operator
+  /// would have to. The timeout before a restart grows, because the problem may be permanent.
   void tick();
   /// Asks the broker to stop gracefully. Once it has stopped, the operator waits for
   /// `restart_after` and starts it again.
   void stop(Duration restart_after);
 
-  /// Requests a check of the logs' producer state and of the files. Call it when nothing is in
-  /// flight.
-  void check_producers();
-  /// Called just before the process is ended. Records what its logs have made durable.
-  void before_end() {
-    if (broker() != nullptr) monitor_.restarts().before_end(*broker());
-  }
+  /// Asks the process for Monitor::read_at_rest(). Call it when nothing is in flight.
+  void check_at_rest();
   bool is_checking() const { return look_ != nullptr && look_->is_set(); }
 
   /// Until release(), the process exits as soon as it starts. The machine stays up and refuses
@@ -64,8 +52,12 @@ class BrokerHost {
   void heal() { second_fails_until_ = {}; }
   /// Whether the broker runs with a directory that has failed, even if it has not noticed yet.
   bool lacks_directory() const;
-  /// Returns the data directories that the broker uses now, as paths on the node's disk.
-  LogErasureMonitor::Disks disks() const { return {node_, {"", second_root()}}; }
+  /// Returns the folder of the second data directory on the node's disk.
+  std::string second_root() const;
+  /// Returns that folder as of the last start. A fault may have replaced the disk since.
+  const std::string& mounted_root() const { return mounted_root_; }
+  /// Returns whether requests for this path fail before they reach the node's disk.
+  bool is_unplugged(std::string_view path) const;
 
   /// Before the next start, the operator runs `faultline format` with the original arguments, or
   /// `faultline recover`.
@@ -82,10 +74,6 @@ class BrokerHost {
     return name() == address() ? std::vector{name()} : std::vector{name(), address()};
   }
   void set_node(sim::NodeId node);
-  /// Requires: the node is emitting this event, which is one of ProcessMonitor::points().
-  void take(const sim::TraceEvent& traced) {
-    if (process_ && broker() != nullptr && state_.checks_invariants()) process_->take(traced);
-  }
   sim::NodeId node() const { return node_; }
   std::uint64_t starts() const { return incarnation_; }
   /// Returns whether the broker serves clients. For a controller, returns whether it has started.
@@ -101,21 +89,15 @@ class BrokerHost {
   Result<> recover(Env& env);
   Result<> serve(Env& env, Event& stop);
   Result<> mount_second_disk(Env& env);
-  std::string second_root() const;
   void check_end(const Error& error);
   void replace_disk();
 
   // These members never change.
   BrokerState& state_;
-  LogMonitor& monitor_;
-  VoteMonitor& votes_;
-  HistoryMonitor& histories_;
-  LogErasureMonitor& erasures_;
+  WatchedCluster& watched_;
   const Server server_;
   sim::NodeId node_ = sim::no_node;
   // These members change, and exist only in memory.
-  std::optional<DurabilityMonitor> durability_;
-  std::optional<ProcessMonitor> process_;
   bool formatted_ = false;
   bool recovers_at_start_ = false;
   bool held_ = false;
@@ -124,6 +106,7 @@ class BrokerHost {
   bool second_failed_ = false;  // Stays true for the current process even after the fault is over.
   Time second_fails_until_{};
   std::uint64_t second_disks_lost_ = 0;
+  std::string mounted_root_;
   Broker* broker_ = nullptr;  // Null while no broker exists.
   bool opened_ = false;       // Whether the current or most recent process has opened its disk.
   bool ready_ = false;
@@ -135,5 +118,8 @@ class BrokerHost {
   Duration offline_timeout_ = 500ms;
   Time offline_since_ = no_deadline;
 };
+
+/// The index of a host is the number of its node.
+using Hosts = std::vector<std::unique_ptr<BrokerHost>>;
 
 }  // namespace faultline::harness

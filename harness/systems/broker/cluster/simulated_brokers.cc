@@ -8,14 +8,6 @@
 
 namespace faultline::harness {
 
-std::vector<RunningServer> running_servers(const Hosts& hosts) {
-  std::vector<RunningServer> servers;
-  for (const auto& host : hosts) {
-    if (Broker* broker = host->broker()) servers.push_back({host->name(), host->starts(), broker});
-  }
-  return servers;
-}
-
 BrokerHost& SimulatedBrokers::add(std::unique_ptr<BrokerHost> added) {
   BrokerHost& host = *hosts_.emplace_back(std::move(added));
   host.set_node(
@@ -28,10 +20,15 @@ bool SimulatedBrokers::await_ready() {
                          after(run_.world.now(), catch_up_bound(run_.scenario)));
 }
 
-bool SimulatedBrokers::on_fault(const FaultSpec& fault, const std::string& node) {
+BrokerHost* SimulatedBrokers::host_named(const std::string& node) const {
   const auto found = std::ranges::find(hosts_, node, &BrokerHost::name);
-  if (found == hosts_.end()) return false;
-  BrokerHost& host = **found;
+  return found == hosts_.end() ? nullptr : found->get();
+}
+
+bool SimulatedBrokers::on_fault(const FaultSpec& fault, const std::string& node) {
+  BrokerHost* const found = host_named(node);
+  if (found == nullptr) return false;
+  BrokerHost& host = *found;
   switch (fault.kind) {
     case FaultKind::stop: host.stop(fault.restart_after->low); break;
     case FaultKind::rename_host: host.move(); break;

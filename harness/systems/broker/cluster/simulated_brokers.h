@@ -7,14 +7,8 @@
 
 #include "harness/run/servers.h"
 #include "harness/systems/broker/cluster/broker_host.h"
-#include "harness/systems/broker/monitors/logs/commit_monitor.h"
 
 namespace faultline::harness {
-
-using Hosts = std::vector<std::unique_ptr<BrokerHost>>;
-
-/// Returns the servers whose processes are running.
-std::vector<RunningServer> running_servers(const Hosts& hosts);
 
 class SimulatedBrokers final : public Servers {
  public:
@@ -31,7 +25,8 @@ class SimulatedBrokers final : public Servers {
   std::vector<reports::Row> status() const override { return {}; }
 
   const Hosts& hosts() const { return hosts_; }
-  std::vector<RunningServer> running() const { return running_servers(hosts_); }
+  /// Returns nullptr unless `node` is the name of a server.
+  BrokerHost* host_named(const std::string& node) const;
   bool are_ready() const override;
   std::uint64_t starts() const override;
   /// Returns why the quorum can elect no leader, whatever the servers do, or an empty string.

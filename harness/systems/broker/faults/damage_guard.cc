@@ -7,7 +7,7 @@
 #include "broker/node/format.h"
 #include "broker/replica/partition_directories.h"
 #include "harness/systems/broker/faults/replaceable.h"
-#include "harness/systems/broker/monitors/cluster_monitor.h"
+#include "harness/systems/broker/monitors/watched_cluster.h"
 #include "harness/systems/broker_disks/second_disk.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 
@@ -37,7 +37,7 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
     if (guards && !has_other_copy(host, *partition)) return false;
     if (guards && !keeps_redundant_file(host, *partition, path.substr(directory.size() + 1)))
       return false;
-    state_.damage.logs[*partition].insert(host.node_id());
+    ledger_.logs[*partition].insert(host.node_id());
   } else if (directory == "quorum") {
     const bool is_promises = path.starts_with("quorum/promises");
     if (guards) {
@@ -45,11 +45,11 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
       if (!is_promises && !has_promises(host)) return false;
       if (!keeps_other_copy(host, "quorum", is_promises)) return false;
     }
-    state_.damage.quorum.insert(host.node_id());
+    ledger_.quorum.insert(host.node_id());
   } else if (path == extents_file) {
     if (guards && (needs_extents(host) || !keeps_other_copy(host, extents_file, true)))
       return false;
-    state_.damage.extents.insert(host.node_id());
+    ledger_.extents.insert(host.node_id());
   } else if (guards && (path.starts_with(meta_file) || path.starts_with(meta_copy_file))) {
     // On a new disk, the copy may not be written yet.
     const bool has_both = state_.world.faults().count_of(sim::FaultKind::wipe) == 0;
@@ -73,7 +73,7 @@ bool DamageGuard::allows_directory_loss(const BrokerHost& host) {
 
   // The contents of logs that are not open are unknown.
   if (directories.all().size() == 1 || directories.noted_logs().size() != lost.size()) return false;
-  for (const TopicPartition& partition : lost) state_.damage.logs[partition].insert(host.node_id());
+  for (const TopicPartition& partition : lost) ledger_.logs[partition].insert(host.node_id());
   return true;
 }
 
@@ -128,7 +128,7 @@ bool DamageGuard::quorum_survives(const BrokerHost& host) const {
   const std::vector<std::string> voters = voter_names(scenario);
   if (std::ranges::count(voters, host.name()) == 0) return true;
   const auto is_other_victim = [&](const std::string& voter) {
-    return voter != host.name() && state_.damage.affected_quorum(server_id(voter));
+    return voter != host.name() && ledger_.affected_quorum(server_id(voter));
   };
   return voters.size() >= 3 && spec_of(scenario).liveness.core == CoreKind::all &&
          std::ranges::none_of(voters, is_other_victim);
@@ -146,9 +146,8 @@ bool DamageGuard::commits_on_two(const std::string& topic) const {
 
 /// Returns whether another replica has every record that the host's replica could commit.
 bool DamageGuard::has_other_copy(const BrokerHost& host, const TopicPartition& partition) const {
-  const auto victims = state_.damage.logs.find(partition);
-  if (victims != state_.damage.logs.end() && !victims->second.contains(host.node_id()))
-    return false;
+  const auto victims = ledger_.logs.find(partition);
+  if (victims != ledger_.logs.end() && !victims->second.contains(host.node_id())) return false;
   if (!state_.syncs(partition.topic) || state_.allows_unclean_election(partition.topic))
     return false;
 

@@ -19,19 +19,21 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/systems/broker/liveness/majority_proof.h"
+#include "harness/systems/broker/cluster/broker_host.h"
+#include "harness/systems/broker/faults/damage_ledger.h"
 
 namespace faultline::harness {
 
 class DamageGuard {
  public:
-  DamageGuard(BrokerState& state, const Hosts& hosts) : state_(state), hosts_(hosts) {}
+  DamageGuard(const BrokerState& state, const Hosts& hosts) : state_(state), hosts_(hosts) {}
 
   /// Returns whether the file may be damaged now. If so, records the damage in the ledger.
   bool allows(const BrokerHost& host, std::string_view path, sim::FaultKind kind);
   /// Returns whether other brokers have copies of everything in the host's second data directory.
   /// If so, records its logs as damaged.
   bool allows_directory_loss(const BrokerHost& host);
+  const DamageLedger& ledger() const { return ledger_; }
 
  private:
   bool has_other_copy(const BrokerHost& host, const TopicPartition& partition) const;
@@ -43,8 +45,9 @@ class DamageGuard {
   bool quorum_survives(const BrokerHost& host) const;
   bool keeps_other_copy(const BrokerHost& host, std::string_view pair, bool first);
 
-  BrokerState& state_;
+  const BrokerState& state_;
   const Hosts& hosts_;
+  DamageLedger ledger_;
   // For each node and each pair of redundant files, records whether the damaged file is the first
   // of the pair.
   std::map<std::pair<std::int32_t, std::string>, bool> damaged_copies_;

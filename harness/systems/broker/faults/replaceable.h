@@ -16,7 +16,8 @@
 #include <span>
 #include <vector>
 
-#include "harness/systems/broker/monitors/logs/commit_monitor.h"
+#include "harness/systems/broker/faults/damage_ledger.h"
+#include "harness/systems/broker/monitors/running_server.h"
 
 namespace faultline::harness {
 

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+
+#include "harness/systems/broker/liveness/convergence.h"
 #include "harness/systems/kafka/spec/like.h"
 
 namespace faultline::harness {
@@ -13,8 +15,8 @@ constexpr std::size_t proof_replicas = 3;
 
 }  // namespace
 
-CoreProof::CoreProof(BrokerState& state, const Hosts& hosts, std::uint32_t number)
-    : state_(state), hosts_(hosts) {
+CoreProof::CoreProof(const WatchedCluster& cluster, std::uint32_t number)
+    : state_(cluster.state()), hosts_(cluster.hosts()), damage_(cluster.damage()) {
   reader_ = state_.run.add_node("core-reader", [this, number](Env& env) {
     run_final_reads(env, state_, "core-reader", number, demanded_, reads_);
   });
@@ -24,7 +26,9 @@ CoreProof::CoreProof(BrokerState& state, const Hosts& hosts, std::uint32_t numbe
   });
 }
 
-void CoreProof::sample() { core_ = sample_core(state_, newest_image(running_servers(hosts_))); }
+void CoreProof::sample() {
+  core_ = sample_core(state_, damage_, newest_image(running_servers(hosts_)));
+}
 
 bool CoreProof::run() {
   for (const auto& host : hosts_) {
@@ -45,8 +49,8 @@ LivenessFailure CoreProof::missing_at(Time deadline) {
   if (!state_.run.wait_until([&] { return nothing_missing(not_settled()); }, deadline))
     return missing;
 
-  demanded_ = demanded(state_, core_, *newest_image(core_servers()));
-  excused_ = excuses(state_, core_, *newest_image(core_servers()));
+  demanded_ = demanded(state_, damage_, core_, *newest_image(core_servers()));
+  excused_ = excuses(state_, damage_, core_, *newest_image(core_servers()));
   state_.world.restart(admin_, Duration{});
   state_.world.restart(reader_, Duration{});
 
@@ -85,7 +89,9 @@ LivenessFailure CoreProof::not_settled() const {
 
 std::vector<RunningServer> CoreProof::core_servers() const {
   std::vector<RunningServer> servers = running_servers(hosts_);
-  std::erase_if(servers, [this](const RunningServer& server) { return !core_.has(server.name); });
+  std::erase_if(servers, [this](const RunningServer& server) {
+    return !core_.has(std::string(server.name));
+  });
   return servers;
 }
 

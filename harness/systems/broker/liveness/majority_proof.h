@@ -8,9 +8,8 @@
 #include <vector>
 
 #include "harness/run/run.h"
-#include "harness/systems/broker/cluster/simulated_brokers.h"
 #include "harness/systems/broker/liveness/surviving_majority.h"
-#include "harness/systems/broker/monitors/cluster_monitor.h"
+#include "harness/systems/broker/monitors/watched_cluster.h"
 #include "harness/systems/kafka/liveness_failure.h"
 #include "harness/systems/kafka/workloads/setup_load.h"
 
@@ -19,8 +18,8 @@ namespace faultline::harness {
 class CoreProof {
  public:
   /// Adds the proof's client nodes, which are initially stopped. `number` distinguishes the records
-  /// that the proof writes from all others. `state` and `hosts` must outlive this object.
-  CoreProof(BrokerState& state, const Hosts& hosts, std::uint32_t number);
+  /// that the proof writes from all others. `cluster` must outlive this object.
+  CoreProof(const WatchedCluster& cluster, std::uint32_t number);
   CoreProof(const CoreProof&) = delete;
   CoreProof& operator=(const CoreProof&) = delete;
 
@@ -49,6 +48,7 @@ class CoreProof {
   // These members never change.
   BrokerState& state_;
   const Hosts& hosts_;
+  const DamageLedger& damage_;
   sim::NodeId reader_ = sim::no_node;
   sim::NodeId admin_ = sim::no_node;
   // These members change, and exist only in memory.

@@ -46,8 +46,8 @@ Core any_core(const Scenario& scenario, RandomStream random) {
 
 /// Returns the reason why the partition need not make progress with only the core, or an empty
 /// string if progress is required.
-std::string excuse_of(const BrokerState& state, const Core& core, const std::string& topic,
-                      const metadata::PartitionRecord& record) {
+std::string excuse_of(const BrokerState& state, const DamageLedger& damage, const Core& core,
+                      const std::string& topic, const metadata::PartitionRecord& record) {
   const auto in_core = [&](std::int32_t id) { return core.has_broker(id); };
   const auto any_in_core = [&](const std::vector<std::int32_t>& ids) {
     return std::any_of(ids.begin(), ids.end(), in_core);
@@ -58,7 +58,7 @@ std::string excuse_of(const BrokerState& state, const Core& core, const std::str
     return "all replicas that certainly have every committed record (ISR, ELR) are frozen";
 
   const auto is_damaged = [&](std::int32_t id) {
-    return in_core(id) && state.damage.affected_log({topic, record.partition}, id);
+    return in_core(id) && damage.affected_log({topic, record.partition}, id);
   };
   if (std::ranges::any_of(record.replicas, is_damaged) &&
       !std::ranges::all_of(record.replicas, in_core))
@@ -86,14 +86,15 @@ std::size_t Core::brokers() const {
   return static_cast<std::size_t>(std::count_if(servers.begin(), servers.end(), is_broker));
 }
 
-Core sample_core(const BrokerState& state, const metadata::ClusterImage* image) {
+Core sample_core(const BrokerState& state, const DamageLedger& damage,
+                 const metadata::ClusterImage* image) {
   const RandomSource source = RandomSource(state.seed).child("core");
   Core best = any_core(state.scenario, source.stream("0"));
   if (image == nullptr) return best;
-  std::size_t most = demanded(state, best, *image).size();
+  std::size_t most = demanded(state, damage, best, *image).size();
   for (std::size_t i = 1; i < candidates; ++i) {
     Core other = any_core(state.scenario, source.stream(std::to_string(i)));
-    const std::size_t promised = demanded(state, other, *image).size();
+    const std::size_t promised = demanded(state, damage, other, *image).size();
     if (promised <= most) continue;
     most = promised;
     best = std::move(other);
@@ -107,28 +108,29 @@ Freeze sample_freeze(std::uint64_t seed, const std::string& server) {
   return random.pick(std::span<const Freeze>(ways));
 }
 
-std::vector<TopicPartition> demanded(const BrokerState& state, const Core& core,
-                                     const metadata::ClusterImage& image) {
+std::vector<TopicPartition> demanded(const BrokerState& state, const DamageLedger& damage,
+                                     const Core& core, const metadata::ClusterImage& image) {
   std::vector<TopicPartition> partitions;
   for (const TopicPartition& partition : state.partitions_of({})) {
     const metadata::TopicImage* topic = image.topic(partition.topic);
     if (topic == nullptr) continue;
     const metadata::PartitionRecord& record =
         topic->partitions.at(static_cast<std::size_t>(partition.partition));
-    if (excuse_of(state, core, partition.topic, record).empty()) partitions.push_back(partition);
+    if (excuse_of(state, damage, core, partition.topic, record).empty())
+      partitions.push_back(partition);
   }
   return partitions;
 }
 
-std::vector<Exemption> excuses(const BrokerState& state, const Core& core,
-                               const metadata::ClusterImage& image) {
+std::vector<Exemption> excuses(const BrokerState& state, const DamageLedger& damage,
+                               const Core& core, const metadata::ClusterImage& image) {
   std::vector<Exemption> exemptions;
   for (const TopicPartition& partition : state.partitions_of({})) {
     const metadata::TopicImage* topic = image.topic(partition.topic);
     const std::string excuse =
         topic == nullptr
             ? "its topic does not exist"
-            : excuse_of(state, core, partition.topic,
+            : excuse_of(state, damage, core, partition.topic,
                         topic->partitions.at(static_cast<std::size_t>(partition.partition)));
     if (!excuse.empty()) exemptions.push_back({to_string(partition), excuse});
   }

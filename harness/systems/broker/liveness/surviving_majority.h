@@ -20,6 +20,7 @@
 #include "broker/client/record.h"
 #include "broker/metadata/image.h"
 #include "harness/systems/broker/broker_state.h"
+#include "harness/systems/broker/faults/damage_ledger.h"
 #include "harness/systems/kafka/liveness_failure.h"
 
 namespace faultline::harness {
@@ -45,16 +46,17 @@ enum class Freeze : std::uint8_t {
 /// Samples several cores with just a majority of brokers and of voters, and returns the core for
 /// which `image` guarantees the most progress. Without an image, returns any of them.
 /// Requires: the scenario of `state` was sampled, and its voters do not change.
-Core sample_core(const BrokerState& state, const metadata::ClusterImage* image);
+Core sample_core(const BrokerState& state, const DamageLedger& damage,
+                 const metadata::ClusterImage* image);
 Freeze sample_freeze(std::uint64_t seed, const std::string& server);
 
 /// Returns the scenario's partitions on which the core must make progress, according to the
 /// metadata.
-std::vector<TopicPartition> demanded(const BrokerState& state, const Core& core,
-                                     const metadata::ClusterImage& image);
+std::vector<TopicPartition> demanded(const BrokerState& state, const DamageLedger& damage,
+                                     const Core& core, const metadata::ClusterImage& image);
 /// Returns the partitions that demanded() omits, each with the reason.
-std::vector<Exemption> excuses(const BrokerState& state, const Core& core,
-                               const metadata::ClusterImage& image);
+std::vector<Exemption> excuses(const BrokerState& state, const DamageLedger& damage,
+                               const Core& core, const metadata::ClusterImage& image);
 
 /// Returns why the metadata do not match the core yet: a core broker is fenced, or a frozen broker
 /// is not. The result is empty once they match. From then on only the core changes the metadata,

@@ -1,17 +1,17 @@
 // A snapshot is the state of a whole cluster at one moment, as plain data. `run --live` prints the
-// changes between snapshots, and a hunt uses them to detect new states. Taking a snapshot does not
-// affect the run.
+// changes between snapshots, and a hunt uses their parts to detect new states. Taking a snapshot
+// does not affect the run.
 #pragma once
 
 #include <cstdint>
-#include <span>
 #include <string>
 #include <vector>
 
-namespace faultline::harness {
+#include "harness/systems/broker/monitors/running_server.h"
+#include "harness/systems/kafka/spec/spec.h"
+#include "reports/row.h"
 
-struct RunningServer;
-struct BrokerState;
+namespace faultline::harness {
 
 struct Snapshot {
   /// The quorum state of a running server.
@@ -47,6 +47,13 @@ struct Snapshot {
   std::vector<Partition> partitions;
 };
 
-Snapshot snapshot_of(const BrokerState& state, std::span<const RunningServer> servers);
+Snapshot::Server snapshot_of_server(const RunningServer& server);
+/// Leaves the name empty.
+Snapshot::Partition snapshot_of_partition(const metadata::PartitionRecord& record,
+                                          RunningServers servers);
+Snapshot snapshot_of(const KafkaSpec& spec, RunningServers servers);
+
+/// Returns one row for the quorum and one row for each partition.
+std::vector<reports::Row> status_of(const Snapshot& snapshot);
 
 }  // namespace faultline::harness

@@ -66,7 +66,7 @@ std::size_t demanded_of(const Partitioned& partition, const std::string& more = 
   sim::World world({});
   BareRun bare(scenario, 1, world);
   const BrokerState& state = bare.state;
-  return demanded(state, last_two, image_of(partition)).size();
+  return demanded(state, {}, last_two, image_of(partition)).size();
 }
 
 }  // namespace
@@ -81,7 +81,7 @@ TEST_CASE(
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
       INFO(cluster << ", seed " << seed);
       sim::World world({});
-      const Core core = sample_core(BareRun(scenario, seed, world).state, nullptr);
+      const Core core = sample_core(BareRun(scenario, seed, world).state, {}, nullptr);
       REQUIRE(core.servers.size() + core.rest.size() == server_names(scenario).size());
       for (const std::string& server : core.rest) REQUIRE_FALSE(core.has(server));
       REQUIRE(core.brokers() == broker_names(scenario).size() / 2 + 1);
@@ -100,8 +100,8 @@ TEST_CASE("core: the seed determines which servers are frozen, and how") {
     sim::World world({});
     BareRun bare(scenario, seed, world);
     const BrokerState& state = bare.state;
-    const Core core = sample_core(state, nullptr);
-    REQUIRE(sample_core(state, nullptr).rest == core.rest);
+    const Core core = sample_core(state, {}, nullptr);
+    REQUIRE(sample_core(state, {}, nullptr).rest == core.rest);
     frozen.insert(core.rest);
     ways.insert(sample_freeze(seed, core.rest.front()));
   }
@@ -130,7 +130,8 @@ TEST_CASE("core: the core with the most guarantees is chosen") {
   std::size_t promised = 0;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     sim::World world({});
-    promised += sample_core(BareRun(scenario, seed, world).state, &image).has("broker-2") ? 1U : 0U;
+    promised +=
+        sample_core(BareRun(scenario, seed, world).state, {}, &image).has("broker-2") ? 1U : 0U;
   }
   REQUIRE(promised == 20);
 }

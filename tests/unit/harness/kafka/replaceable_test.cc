@@ -8,7 +8,6 @@
 #include "broker/client/producer/producer.h"
 #include "catch2.h"
 #include "cluster_world.h"
-#include "harness/systems/broker/monitors/cluster_monitor.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -27,7 +26,7 @@ client::ClusterConfig config_of_client() {
 bool is_replaceable(ClusterWorld& cluster, const DamageLedger& damage = {}) {
   std::vector<RunningServer> servers;
   for (std::int32_t id = 1; id <= cluster.count(); ++id)
-    servers.push_back({std::to_string(id), 1, &cluster.broker(id)});
+    servers.push_back({"broker", 1, &cluster.broker(id), servers.size()});
   return std::ranges::count(replaceable_brokers(*newest_image(servers), servers, damage),
                             observer) > 0;
 }

@@ -3,17 +3,23 @@
 #include "broker/log/trace_points.h"
 #include "broker/metadata/topic_name.h"
 #include "harness/systems/broker/explain/server_log.h"
-#include "harness/systems/broker/monitors/cluster_monitor.h"
 
 namespace faultline::harness {
 
 using checkers::say;
 using checkers::part::Offset;
 
+std::vector<const TracePoint*> AnswerMonitor::points() {
+  return {
+      &trace_log_synced,       &OffsetAnswered::point,          &request_begins,
+      &RequestAnswered::point, &control::RequestDecided::point, &control::DecisionAnswered::point};
+}
+
 void AnswerMonitor::take(const sim::TraceEvent& traced) {
   if (traced.point == &trace_log_synced) {
-    std::int64_t& highest = synced_ends_[std::string(traced.fields[0].text)];
-    highest = std::max(highest, static_cast<std::int64_t>(traced.fields[1].number));
+    auto synced = synced_ends_.find(traced.fields[0].text);
+    if (synced == synced_ends_.end()) synced = synced_ends_.emplace(traced.fields[0].text, 0).first;
+    synced->second = std::max(synced->second, static_cast<std::int64_t>(traced.fields[1].number));
   } else if (traced.point == &request_begins) {
     step_ends_.erase(Fiber::current()->id());
   } else if (const auto offset = read_event<OffsetAnswered>(traced.point, traced.fields)) {
@@ -21,7 +27,7 @@ void AnswerMonitor::take(const sim::TraceEvent& traced) {
   } else if (const auto request = read_event<RequestAnswered>(traced.point, traced.fields)) {
     check_steps(*request);
   } else if (const auto made = read_event<control::RequestDecided>(traced.point, traced.fields)) {
-    const metadata::ClusterImage* const newest = newest_image(state_.running_servers());
+    const metadata::ClusterImage* const newest = newest_image(cluster_.running());
     decisions_[Fiber::current()->id()] = {made->decided, newest->applied()};
   } else if (const auto sent = read_event<control::DecisionAnswered>(traced.point, traced.fields)) {
     check_decision(sent->is_current);
@@ -30,7 +36,7 @@ void AnswerMonitor::take(const sim::TraceEvent& traced) {
 
 // A watermark that has not moved since the log was opened is known only to its replica.
 std::int64_t AnswerMonitor::committed_end(const Partition& partition) const {
-  return std::max(state_.highest_watermarks[partition.name()], partition.high_watermark());
+  return std::max(events_.highest_watermark(partition.name()), partition.high_watermark());
 }
 
 void AnswerMonitor::check_offset(const OffsetAnswered& answer) {
@@ -93,7 +99,7 @@ void AnswerMonitor::check_steps(const RequestAnswered& answer) {
     return;
   state_.run.count(rule_sets::answers);
   for (const auto& [log, end] : steps.mapped()) {
-    const std::int64_t committed = state_.highest_watermarks[log];
+    const std::int64_t committed = events_.highest_watermark(log);
     if (end > committed)
       report(answer.api, partition_in(log),
              say("answered {} from offset {} of {}, which was not committed yet: the high "
@@ -131,14 +137,14 @@ void AnswerMonitor::completed(const coordinator::Shard& shard, const std::string
                 "transactions without verification, because a late batch may open them again"))
     return;
 
-  const std::vector<RunningServer> servers = state_.running_servers();
+  const std::vector<RunningServer> servers = cluster_.running();
   for (const TopicPartition& name : prepared.partitions) {
     if (run.skips(!state_.keeps_committed(name.topic) ||
                       !state_.keeps_committed(std::string(metadata::transactions_topic)),
                   "markers in topics that may lose committed records"))
       continue;
     for (const RunningServer& server : servers) {
-      if (!server.broker->config().has_broker_role()) continue;
+      if (!server.has_replicas()) continue;
       const auto found = server.broker->replicas().partition(name.topic, name.partition);
       if (found && (*found)->leads() && !is_replaced(**found))
         check_marker(id, prepared.producer.id, **found);

@@ -12,21 +12,21 @@
 #include "broker/controller/service/trace_points.h"
 #include "broker/coordinator/shard.h"
 #include "broker/coordinator/transaction/transaction.h"
-#include "broker/node/broker.h"
 #include "broker/server/answers.h"
-#include "harness/systems/broker/broker_state.h"
+#include "harness/systems/broker/monitors/logs/log_events.h"
 
 namespace faultline::harness {
 
 /// It lives as long as the broker's process. No function suspends.
 class AnswerMonitor {
  public:
-  AnswerMonitor(BrokerState& state, Broker& broker) : state_(state), broker_(broker) {}
+  static constexpr bool needs_broker_role = false;
 
-  static constexpr std::array points{&OffsetAnswered::point, &request_begins,
-                                     &RequestAnswered::point, &control::RequestDecided::point,
-                                     &control::DecisionAnswered::point};
-  /// Requires: the broker is emitting this event, which is one of `points` or the sync of a log.
+  AnswerMonitor(WatchedCluster& cluster, const BrokerHost& /*host*/, const Broker& broker,
+                const LogEvents& events)
+      : cluster_(cluster), state_(cluster.state()), broker_(broker), events_(events) {}
+
+  static std::vector<const TracePoint*> points();
   void take(const sim::TraceEvent& traced);
   /// The calling fiber has taken a step of `shard`. Its answer rests on the records below `end`.
   void stepped(const coordinator::Shard& shard, std::int64_t end);
@@ -55,8 +55,10 @@ class AnswerMonitor {
   void report(std::string_view variant, const checkers::Subject& about,
               const checkers::Sentence& what);
 
+  const WatchedCluster& cluster_;
   BrokerState& state_;
-  Broker& broker_;
+  const Broker& broker_;
+  const LogEvents& events_;
   std::map<std::string, std::int64_t, std::less<>> synced_ends_;  // The highest of each log.
   // The keys are the ids of the fibers that have yet to answer.
   std::map<std::uint64_t, std::map<std::string, std::int64_t>> step_ends_;

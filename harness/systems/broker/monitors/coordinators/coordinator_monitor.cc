@@ -147,8 +147,14 @@ bool CoordinatorMonitor::Watched<Watch>::begins(coordinator::Shard& current) {
   return true;
 }
 
-CoordinatorMonitor::CoordinatorMonitor(BrokerState& state, Broker& broker, AnswerMonitor& answers)
-    : state_(state), broker_(broker), answers_(answers) {
+CoordinatorMonitor::CoordinatorMonitor(WatchedCluster& cluster, const BrokerHost& host,
+                                       Broker& broker, EachProcess<AnswerMonitor>& answers,
+                                       ShareHandovers& handovers, AbstractStates& states)
+    : state_(cluster.state()),
+      broker_(broker),
+      answers_(answers.of(host)),
+      states_(states),
+      shares_(state_, broker, handovers, states) {
   broker.groups().shards().on_step(std::bind_front(&CoordinatorMonitor::group_stepped, this));
   broker.transactions().shards().on_step(
       std::bind_front(&CoordinatorMonitor::transaction_stepped, this));
@@ -202,7 +208,7 @@ void CoordinatorMonitor::observe_group(coordinator::Shard& shard, const coordina
         *share,
         effective_group_config(broker_.config(), step.image, id).share_session_timeout_ms * 1ms,
         seen);
-  state_.coordinator_states.insert(abstract_state_of(seen));
+  states_.note(abstract_state_of(seen));
   state_.report(rule_sets::group_steps,
                 watches.try_emplace(id, id).first->second.observe(std::move(seen)));
 }
@@ -220,7 +226,7 @@ void CoordinatorMonitor::transaction_stepped(coordinator::Shard& shard,
       prepared_.erase(id);
       if (entry.transaction.is_prepared()) prepared_[id] = entry.transaction;
       const checkers::TransactionState loaded = transaction_state_of(entry.transaction);
-      state_.coordinator_states.insert(abstract_state_of(loaded, cause.kind));
+      states_.note(abstract_state_of(loaded, cause.kind));
       watched.by_key.try_emplace(id, id, loaded);
     }
     return;
@@ -239,7 +245,7 @@ void CoordinatorMonitor::transaction_stepped(coordinator::Shard& shard,
       if (next.is_prepared()) prepared_[id] = next;
       if (prepared && !next.is_prepared()) answers_.completed(shard, id, prepared.mapped());
     }
-    state_.coordinator_states.insert(abstract_state_of(seen.state, cause.kind));
+    states_.note(abstract_state_of(seen.state, cause.kind));
     state_.report(rule_sets::transaction_steps,
                   watched.by_key.try_emplace(id, id).first->second.observe(std::move(seen)));
   }

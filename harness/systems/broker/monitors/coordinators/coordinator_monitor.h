@@ -6,16 +6,21 @@
 #include "broker/node/broker.h"
 #include "checkers/invariants/group_steps.h"
 #include "checkers/invariants/transaction_steps.h"
-#include "harness/systems/broker/broker_state.h"
+#include "harness/systems/broker/monitors/abstract_states.h"
 #include "harness/systems/broker/monitors/coordinators/answer_monitor.h"
 #include "harness/systems/broker/monitors/coordinators/share_monitor.h"
+#include "harness/systems/broker/monitors/each_process.h"
 
 namespace faultline::harness {
 
 class CoordinatorMonitor {
  public:
-  /// Requires: the broker has the broker role, and takes no step after this object is destroyed.
-  CoordinatorMonitor(BrokerState& state, Broker& broker, AnswerMonitor& answers);
+  static constexpr bool needs_broker_role = true;
+
+  /// Requires: the broker takes no step after this object is destroyed.
+  CoordinatorMonitor(WatchedCluster& cluster, const BrokerHost& host, Broker& broker,
+                     EachProcess<AnswerMonitor>& answers, ShareHandovers& handovers,
+                     AbstractStates& states);
   CoordinatorMonitor(const CoordinatorMonitor&) = delete;
   CoordinatorMonitor& operator=(const CoordinatorMonitor&) = delete;
 
@@ -35,9 +40,10 @@ class CoordinatorMonitor {
   void transaction_stepped(coordinator::Shard& shard, const coordinator::Step& step);
 
   BrokerState& state_;
-  Broker& broker_;
+  const Broker& broker_;
   AnswerMonitor& answers_;
-  ShareMonitor shares_{state_, broker_};
+  AbstractStates& states_;
+  ShareMonitor shares_;
   // The keys are the indexes of the shards' partitions.
   std::map<std::int32_t, Watched<checkers::GroupWatch>> groups_;
   std::map<std::int32_t, Watched<checkers::TransactionalIdWatch>> transactions_;

@@ -55,16 +55,16 @@ void check_shard(BrokerState& state, std::int32_t node, coordinator::Shard& shar
 
 }  // namespace
 
-void check_coordinators(BrokerState& state, Broker& broker) {
+void ReplayMonitor::read_running(Broker& broker) {
   for (const coordinator::Shards* shards :
        {&broker.groups().shards(), &broker.transactions().shards()}) {
     const auto serving = shards->all();
-    if (state.run.skips(
+    if (state_.run.skips(
             !serving,
             "brokers whose coordinators were loading, because they have no state to compare yet"))
       continue;
     for (const std::shared_ptr<coordinator::Shard>& shard : *serving)
-      check_shard(state, broker.node_id(), *shard);
+      check_shard(state_, broker.node_id(), *shard);
   }
 }
 

@@ -2,12 +2,15 @@
 // lose any difference.
 #pragma once
 
-#include "broker/node/broker.h"
-#include "harness/systems/broker/broker_state.h"
+#include "harness/systems/broker/monitors/monitor.h"
 
 namespace faultline::harness {
 
-/// Checks every shard that the broker serves. Runs on the broker's node, and suspends.
-void check_coordinators(BrokerState& state, Broker& broker);
+class ReplayMonitor final : public Monitor {
+ public:
+  using Monitor::Monitor;
+
+  void read_running(Broker& broker) override;
+};
 
 }  // namespace faultline::harness

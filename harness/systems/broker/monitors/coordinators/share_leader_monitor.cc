@@ -103,7 +103,7 @@ void ShareMonitor::decided(const share::Observation& seen) {
   }
   Led& led = led_[key];
   if (seen.kind == ShareDecision::loaded) led = {checkers::LockWatch(step.after)};
-  state_.coordinator_states.insert(abstract_window_of(seen));
+  states_.note(abstract_window_of(seen));
 
   const checkers::Subject partition(seen.partition.name(), seen.partition.topic_partition());
   std::vector<checkers::Finding> findings = led.locks.observe(step);
@@ -125,8 +125,7 @@ std::vector<checkers::Finding> ShareMonitor::check_authority(const share::Observ
   if (!is_request && seen.kind != ShareDecision::checked) return findings;
 
   for (const share::Range& range : seen.window.ranges()) {
-    if (range.state == share::RecordState::acquired &&
-        !broker_.shares().sessions().contains(seen.group, range.owner))
+    if (range.state == share::RecordState::acquired && !sessions_.contains(seen.group, range.owner))
       add_about_record(findings, {checkers::anomaly::share_lock_time, "no-session"}, range.first,
                        "is locked for a member whose session has ended");
   }
@@ -136,9 +135,9 @@ std::vector<checkers::Finding> ShareMonitor::check_authority(const share::Observ
 std::vector<checkers::Finding> ShareMonitor::check_handover(const share::Observation& seen,
                                                             const checkers::LockStep& step,
                                                             Led& led) {
-  for (ShareMonitor* monitor : handovers_->monitors) monitor->note_commits();
+  for (ShareMonitor* monitor : handovers_.monitors) monitor->note_commits();
   checkers::HandoverWatch& watch =
-      handovers_->watches[{std::string(seen.group), seen.partition.id(), seen.state_epoch}];
+      handovers_.watches[{std::string(seen.group), seen.partition.id(), seen.state_epoch}];
   // Kafka stores the start of a group with "latest" only with the first change of its state.
   const bool defers_start = imitates_silent_losses(state_.scenario) &&
                             spec_of_group(seen.group)->reset == StartAt::latest;

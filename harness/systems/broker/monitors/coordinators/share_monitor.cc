@@ -64,18 +64,22 @@ checkers::StoreStep store_step_of(const coordinator::Step& step) {
 
 }  // namespace
 
-ShareMonitor::ShareMonitor(BrokerState& state, Broker& broker)
-    : state_(state), broker_(broker), checks_handovers_(!may_lose_share_state(state)) {
-  if (!state.share_handovers) state.share_handovers = std::make_shared<ShareHandovers>();
-  handovers_ = state.share_handovers;
-  handovers_->monitors.push_back(this);
+ShareMonitor::ShareMonitor(BrokerState& state, Broker& broker, ShareHandovers& handovers,
+                           AbstractStates& states)
+    : state_(state),
+      broker_(broker),
+      sessions_(broker.shares().sessions()),
+      checks_handovers_(!may_lose_share_state(state)),
+      handovers_(handovers),
+      states_(states) {
+  handovers_.monitors.push_back(this);
   broker.shares().observe(std::bind_front(&ShareMonitor::decided, this));
 }
 
 // The next coordinator may still commit what this one has appended.
 ShareMonitor::~ShareMonitor() {
   for (const Uncommitted& one : uncommitted_) one.watch->committed(one.records);
-  std::erase(handovers_->monitors, this);
+  std::erase(handovers_.monitors, this);
 }
 
 // The groups of scripts have no spec. They change their settings, meet limits and write states by
@@ -123,7 +127,7 @@ void ShareMonitor::group_stepped(coordinator::Shard& shard, const coordinator::S
     for (const auto& [partition, write] : seen.requested) {
       if (skips_handovers()) break;
       report(rule_sets::share_handovers,
-             handovers_->watches[{id, partition, write.state_epoch}].written(write.records), id,
+             handovers_.watches[{id, partition, write.state_epoch}].written(write.records), id,
              seen.subject_of(partition));
     }
     return;
@@ -148,7 +152,7 @@ void ShareMonitor::note_appended(coordinator::Shard& shard, const std::string& g
     if (const auto old = before.find(partition); old != before.end() && old->second == state)
       continue;
     uncommitted_.push_back({shard.weak_from_this(), shard.partition().log_end_offset(),
-                            &handovers_->watches[{group, partition, state.state_epoch}],
+                            &handovers_.watches[{group, partition, state.state_epoch}],
                             state.records});
   }
 }

@@ -12,10 +12,12 @@
 #include "checkers/invariants/shares/share_assignment.h"
 #include "checkers/invariants/shares/store_watch.h"
 #include "harness/systems/broker/broker_state.h"
+#include "harness/systems/broker/monitors/abstract_states.h"
 
 namespace faultline::share {
 struct Observation;
-}
+class Sessions;
+}  // namespace faultline::share
 
 namespace faultline::harness {
 
@@ -32,7 +34,9 @@ struct ShareHandovers {
 class ShareMonitor {
  public:
   /// Requires: the broker has the broker role, and takes no step after this object is destroyed.
-  ShareMonitor(BrokerState& state, Broker& broker);
+  /// `handovers` outlives this object.
+  ShareMonitor(BrokerState& state, Broker& broker, ShareHandovers& handovers,
+               AbstractStates& states);
   ~ShareMonitor();
   ShareMonitor(const ShareMonitor&) = delete;
   ShareMonitor& operator=(const ShareMonitor&) = delete;
@@ -78,9 +82,11 @@ class ShareMonitor {
               std::string_view group, const checkers::Subject& partition = {});
 
   BrokerState& state_;
-  Broker& broker_;
+  const Broker& broker_;
+  const share::Sessions& sessions_;
   const bool checks_handovers_;  // Their rules need a coordinator that keeps what it has committed.
-  std::shared_ptr<ShareHandovers> handovers_;
+  ShareHandovers& handovers_;
+  AbstractStates& states_;
   std::map<std::pair<std::string, TopicIdPartition>, Led> led_;
   std::map<std::int32_t, std::map<std::string, Coordinated>> coordinated_;  // By shard and group.
   std::vector<Uncommitted> uncommitted_;

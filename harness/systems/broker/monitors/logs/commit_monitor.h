@@ -6,76 +6,98 @@
 // the applied metadata or, if newer, from the partition's leader.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
-#include <set>
 #include <span>
-#include <string>
-#include <utility>
+#include <type_traits>
 #include <vector>
 
-#include "broker/node/broker.h"
+#include "broker/server/answers.h"
 #include "checkers/invariants/commit_watch.h"
 #include "checkers/invariants/minimum_watch.h"
-#include "harness/systems/broker/broker_state.h"
-#include "harness/systems/kafka/spec/targets.h"
+#include "harness/systems/broker/monitors/logs/log_events.h"
+#include "harness/systems/broker/monitors/metadata/decision_monitor.h"
+#include "harness/systems/broker/monitors/metadata/view_monitor.h"
+#include "harness/systems/broker/monitors/monitor.h"
 
 namespace faultline::harness {
 
-/// A process of the cluster that runs at this moment.
-struct RunningServer {
-  std::string name;
-  std::uint64_t incarnation = 0;
-  Broker* broker = nullptr;
-};
-
-/// The controller's decisions that have been observed so far.
-struct DecidedViews {
-  std::map<TopicIdPartition, checkers::PartitionView> partitions;
-  std::map<std::int32_t, std::int64_t> broker_epochs;
-  std::set<std::int32_t> fenced;
-  /// The partitions that have ever had an unclean election.
-  std::set<checkers::Subject> elected_uncleanly;
-  bool has_gaps = false;  // Whether a snapshot has hidden decisions, and so maybe such an election.
-};
-
-// These exemptions apply to several monitors, and count how often they are taken.
-bool is_being_cut(const BrokerState& state, const Partition& partition);
-bool is_unsynced(const BrokerState& state, const std::string& topic);
-
-class CommitMonitor {
+class CommitMonitor final : public Monitor {
  public:
-  explicit CommitMonitor(const BrokerState& state);
+  CommitMonitor(WatchedCluster& cluster, const ViewMonitor& views, const DecisionMonitor& decisions,
+                const LogEvents& events);
 
-  /// Does not suspend.
-  std::vector<checkers::Finding> check(std::span<const RunningServer> servers,
-                                       const DecidedViews& decided);
-
-  struct RunningReplica {
-    const RunningServer* server = nullptr;
-    std::shared_ptr<Partition> partition;
-  };
-  /// Like check(), for one partition. `running` holds all of its replicas that are running and are
-  /// not being truncated. Does not suspend.
-  std::vector<checkers::Finding> check_one(const TopicIdPartition& key,
-                                           std::span<const RunningReplica> running,
-                                           const DecidedViews& decided);
+  void look(RunningServers servers) override;
+  void spot_check(RunningServers servers) override;
+  void spot_check_partition(const TopicIdPartition& id,
+                            std::span<const RunningReplica> replicas) override;
 
  private:
-  std::map<TopicIdPartition, std::vector<RunningReplica>> replicas_of(
-      std::span<const RunningServer> servers) const;
-  std::vector<checkers::Finding> check_view(const TopicIdPartition& key,
-                                            std::span<const RunningReplica> running,
-                                            const DecidedViews& decided, bool with_producers);
-  std::vector<checkers::Finding> check_minimum(const checkers::Subject& watched,
-                                               std::span<const RunningReplica> running);
-  std::int64_t acknowledged_end(const TopicPartition& partition) const;
+  /// What the scenario says about a topic. The broker's own view of that is under test.
+  struct Settings {
+    bool syncs = false;
+    bool allows_unclean_election = false;
+    std::size_t minimum = 0;  // The least size of the ISR that may commit.
+  };
+  struct Watched {
+    TopicIdPartition id{};
+    const ViewMonitor::Decided* decided = nullptr;
+    std::size_t rank = 0;  // The position of `id` among those of all partitions.
+    Settings settings{};
+    // What clients had been told at the last check.
+    std::int64_t acknowledged_end = 0;
+    std::int64_t gone_below = 0;
+    bool has_changed = false;
+    /// Whether it is in `due_`. It stays there until the producers have been compared too.
+    bool is_due = false;
 
-  const BrokerState& state_;
+    const TopicPartition& name() const { return *decided->view.partition.partition; }
+  };
+  /// The inputs of the rules that belong to no single partition.
+  struct Context {
+    std::uint64_t turnover = 0;
+    std::vector<bool> registered{};  // For each running broker.
+    std::size_t elected_uncleanly = 0;
+    bool has_gaps = false;
+    bool is_auditing = false;
+
+    bool operator==(const Context&) const = default;
+  };
+
+  void note_deletion(const BrokerHost& host, const OffsetAnswered& answer);
+  void note_changed(Watched& watched);
+  void note_changed(const TopicIdPartition& id);
+  void follow_views();
+  void follow_context(RunningServers servers);
+  void follow_made_topics();
+  void follow_clients();
+  void read_settings(Watched& watched) const;
+  bool is_exempt(const Watched& watched) const;
+  bool check_replicas(Watched& watched, std::span<const RunningReplica> running,
+                      bool with_producers);
+  bool check_minimum(const Watched& watched, std::span<const RunningReplica> running);
+
+  // These members never change.
+  const ViewMonitor& views_;
+  const DecisionMonitor& decisions_;
+  const LogEvents& events_;
   const bool minimum_is_fixed_;  // This is true if no administrator changes min.insync.replicas.
+  // These members change, and exist only in memory.
+  ReplicaTable::Changes changes_{cluster_.replicas()};
+  std::map<TopicIdPartition, Watched> watched_;  // The partitions of `views_` as of `applied_`.
+  std::map<TopicPartition, Watched*> by_name_;
+  std::vector<Watched*> due_;
+  std::int64_t applied_ = -1;
+  std::uint64_t removals_ = 0;
+  Context context_;
+  std::remove_cvref_t<decltype(RunState::made_topics)> made_topics_;  // As last seen.
+  /// Like RunState::gone_below, from the moment at which a broker gives that response.
+  std::map<TopicIdPartition, std::int64_t> confirmed_starts_;
   checkers::CommitWatch watch_;
   checkers::MinimumWatch minimum_watch_;
-  std::uint64_t checks_ = 0;
+  std::vector<checkers::ReplicaMarks> marks_;  // A buffer for the replicas of one partition.
+  std::uint64_t looks_ = 0;
 };
 
 }  // namespace faultline::harness

@@ -61,7 +61,7 @@ Result<> list_leftovers_of_quorum(Disk& disk, const raft::Log& log,
   return {};
 }
 
-Result<std::vector<Leftover>> leftovers_of(Disk& disk, Broker& broker) {
+Result<std::vector<Leftover>> leftovers_of(Disk& disk, const Broker& broker) {
   std::vector<Leftover> leftovers;
   std::set<std::string> in_use;
   const std::vector<std::shared_ptr<Partition>> partitions = broker.replicas().partitions();
@@ -86,19 +86,19 @@ Result<std::vector<Leftover>> leftovers_of(Disk& disk, Broker& broker) {
 
 }  // namespace
 
-void check_files(BrokerState& state, Env& env, Broker& broker) {
-  if (state.run.skips(
-          state.spec.cluster.directories.high > 1,
+void FileMonitor::read_at_rest(Env& env, Broker& broker) {
+  if (state_.run.skips(
+          state_.spec.cluster.directories.high > 1,
           "leftover files of brokers with two directories, because only the first is searched") ||
-      state.run.skips(
-          std::ranges::any_of(state.scenario.faults, can_fail_removals),
+      state_.run.skips(
+          std::ranges::any_of(state_.scenario.faults, can_fail_removals),
           "leftover files in runs with faults of disks, because a removal may have failed"))
     return;
 
   // A leftover is reported only if it persists for all of removal_time_max.
-  const Time give_up = after(state.now(), removal_time_max);
+  const Time give_up = after(state_.now(), removal_time_max);
   Result<std::vector<Leftover>> leftovers = leftovers_of(env.disk, broker);
-  while (leftovers && !leftovers->empty() && state.now() < give_up &&
+  while (leftovers && !leftovers->empty() && state_.now() < give_up &&
          sleep_until(after(env.clock.now(), 100ms))) {
     const std::vector<Leftover> before = *std::move(leftovers);
     leftovers = leftovers_of(env.disk, broker);
@@ -109,9 +109,9 @@ void check_files(BrokerState& state, Env& env, Broker& broker) {
   }
 
   if (!leftovers) return;
-  state.run.count(rule_sets::disks);
-  if (leftovers->empty() || state.now() < give_up) return;
-  state.report(
+  state_.run.count(rule_sets::disks);
+  if (leftovers->empty() || state_.now() < give_up) return;
+  state_.report(
       {{.anomaly = std::string(checkers::anomaly::never_happened),
         .sentence = checkers::say("{} has not removed {}", checkers::part::Node{broker.node_id()},
                                   leftovers->front().what),

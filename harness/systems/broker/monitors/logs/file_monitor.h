@@ -3,12 +3,15 @@
 // which no other check of a short run would notice.
 #pragma once
 
-#include "broker/node/broker.h"
-#include "harness/systems/broker/broker_state.h"
+#include "harness/systems/broker/monitors/monitor.h"
 
 namespace faultline::harness {
 
-/// Checks the broker's files at the end of a run. Runs on the broker's node, and suspends.
-void check_files(BrokerState& state, Env& env, Broker& broker);
+class FileMonitor final : public Monitor {
+ public:
+  using Monitor::Monitor;
+
+  void read_at_rest(Env& env, Broker& broker) override;
+};
 
 }  // namespace faultline::harness

@@ -1,31 +1,15 @@
 #include "harness/systems/broker/monitors/logs/log_monitor.h"
 
-#include "broker/protocol/record.h"
-#include "broker/protocol/record_batch.h"
-#include "harness/systems/broker/cluster/cluster_plan.h"
-#include "harness/systems/broker/monitors/logs/compacted_replica.h"
-#include "harness/systems/kafka/spec/topic_settings.h"
-#include "harness/systems/kafka/workloads/payload.h"
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "harness/systems/broker/explain/server_log.h"
+#include "harness/systems/broker/monitors/logs/exemptions.h"
+#include "harness/systems/broker/monitors/logs/log_snapshots.h"
 
 namespace faultline::harness {
 namespace {
-
-constexpr std::size_t read_bytes = 1 << 20;
-
-checkers::PartitionSnapshot marks_of(std::int32_t node, std::uint64_t incarnation,
-                                     Partition& partition) {
-  checkers::PartitionSnapshot snapshot;
-  snapshot.node = node;
-  snapshot.partition = partition.topic_partition();
-  snapshot.incarnation = incarnation;
-  snapshot.log_start = partition.log_start_offset();
-  snapshot.high_watermark = partition.high_watermark();
-  snapshot.durable_end = partition.log().durable_end();
-  snapshot.log_end = partition.log().log_end();
-  snapshot.must_start_over =
-      snapshot.log_start == snapshot.log_end && !partition.log().epochs().latest();
-  return snapshot;
-}
 
 // Returns the finding for an inconsistency that a log reports about itself.
 checkers::Finding inconsistency_finding(const checkers::PartitionSnapshot& now,
@@ -36,225 +20,72 @@ checkers::Finding inconsistency_finding(const checkers::PartitionSnapshot& now,
                                     checkers::part::Node{now.node}, broken)};
 }
 
-checkers::NumberedBatch numbered(const protocol::BatchView& batch) {
-  return {.producer_id = batch.producer_id(),
-          .epoch = batch.producer_epoch(),
-          .first_sequence = batch.base_sequence(),
-          .last_sequence = batch.base_sequence() < 0 ? -1 : batch.last_sequence(),
-          .base_offset = batch.base_offset(),
-          .last_offset = batch.last_offset()};
-}
-
-std::vector<checkers::NumberedBatch> remembered_by(const Partition& partition) {
-  std::vector<checkers::NumberedBatch> batches;
-  for (const auto& [id, entry] : partition.log().producers().entries()) {
-    for (const replication::RememberedBatch& batch : entry.batches()) {
-      batches.push_back({id, entry.epoch, batch.first_sequence, batch.last_sequence,
-                         batch.base_offset, batch.last_offset});
-    }
-  }
-  return batches;
-}
-
-// Calls use(partition) for each online partition.
-template <class Use>
-void for_each_partition(Broker& broker, Use&& use) {
-  for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) use(partition);
-}
-
-// Appends the offset and the payload number of each record in the batch to `records`. Returns false
-// if the batch cannot be read.
-bool add_records(const protocol::BatchView& batch, std::vector<checkers::RecordAt>& records) {
-  if (batch.is_control()) return true;
-  Result<protocol::RecordIterator> iterator = protocol::RecordIterator::open(batch);
-  if (!iterator) return false;
-  for (protocol::RawRecord record;;) {
-    const Result<bool> found = iterator->next(record);
-    if (!found || !*found) return found.has_value();
-    const Bytes payload =
-        record.value ? *record.value
-                     : record.headers.last(std::min(record.headers.size(), payload_bytes_min));
-    // The batch's checksum has already been verified.
-    const std::optional<std::int64_t> number = peek_payload(payload);
-    records.push_back({protocol::wrapping_sum(batch.base_offset(), record.offset_delta),
-                       number ? *number : number_of_garbage(payload)});
-  }
-}
-
 }  // namespace
 
-void LogMonitor::check(std::uint64_t incarnation, Broker& broker) {
-  for_each_partition(
-      broker, [&](const auto& partition) { check_one(broker.node_id(), incarnation, partition); });
+LogMonitor::LogMonitor(WatchedCluster& cluster) : Monitor(cluster) {
+  subscribe<CutOrdered>(
+      [this](const BrokerHost& host, const CutOrdered& order) { check_cut(host, order); });
 }
 
-void LogMonitor::check_one(std::int32_t node, std::uint64_t incarnation,
-                           const std::shared_ptr<Partition>& partition) {
-  if (is_being_cut(state_, *partition)) return;
-  checkers::PartitionSnapshot now = marks_of(node, incarnation, *partition);
-  state_.report(rule_sets::logs, checkers::check_snapshot(now));
-  if (const std::optional<std::string> broken = partition->log().check_invariants())
-    state_.report({inconsistency_finding(now, *broken)});
+void LogMonitor::tick(RunningServers servers) {
+  for (const RunningServer& server : servers) {
+    if (!cluster_.hosts()[server.index]->serves()) continue;
+    changes_.take(server, [&](const Partition& partition) { return check(server, partition); });
+  }
+}
 
-  Marks& before = last_marks_[{node, now.partition}];
-  const std::uint64_t times_started_over = partition->log().times_started_over();
-  const bool copies_anew = state_.run.skips(
-      partition->log().config().compaction && before.times_started_over != times_started_over,
-      "steps of compacted logs that started over, because a follower may have to fetch all again");
-  if (before.replica.lock() == partition && !copies_anew)
-    state_.report(rule_sets::log_steps, checkers::check_progress(before.snapshot, now));
-  before = {partition, std::move(now), times_started_over};
+void LogMonitor::spot_check_partition(const TopicIdPartition& /*id*/,
+                                      std::span<const RunningReplica> replicas) {
+  for (const auto& [server, partition] : replicas) check(*server, *partition);
+}
+
+Recheck LogMonitor::check(const RunningServer& server, const Partition& partition) {
+  if (is_being_cut(state_, partition)) return Recheck::if_changed;
   ++checks_;
+  Marks& marks = marks_[partition];
+  const bool is_new = marks.checks++ == 0;
+  if (is_new)
+    marks.snapshots.fill({.node = server.broker->node_id(),
+                          .partition = partition.topic_partition(),
+                          .incarnation = server.incarnation});
+  const checkers::PartitionSnapshot& before = marks.snapshots[(marks.checks + 1) % 2];
+  checkers::PartitionSnapshot& now = marks.snapshots[marks.checks % 2];
+  read_offsets(partition, now);
+
+  const PartitionLog& log = partition.log();
+  const bool is_broken = report(rule_sets::logs, checkers::check_snapshot(now));
+  if (const std::optional<std::string> broken = log.check_invariants())
+    report({inconsistency_finding(now, *broken)});  // ReplicaTable finds this one again.
+
+  const bool has_started_over =
+      std::exchange(marks.times_started_over, log.times_started_over()) != log.times_started_over();
+  const bool copies_anew = state_.run.skips(
+      log.config().compaction && has_started_over,
+      "steps of compacted logs that started over, because a follower may have to fetch all again");
+  // The rules of steps need a second look, also at a log that never changes.
+  if (is_new || copies_anew) return Recheck::always;
+  report(rule_sets::log_steps, checkers::check_progress(before, now));
+  return Recheck{is_broken};
 }
 
-void LogMonitor::check_all(std::uint64_t incarnation, Broker& broker) {
-  const std::int32_t node = broker.node_id();
-  for (auto& [topic, partitions] : recovered_) {
-    for (auto& [index, logs] : partitions) logs.erase(node);
-  }
-  state_.report(restarts_.check_recovered(broker));
-  forget_taken_away(node);
-
-  for_each_partition(broker, [&](const std::shared_ptr<Partition>& shared) {
-    Partition& partition = *shared;
-    Contents contents = read(partition);
-    if (state_.run.skips(!contents.whole,
-                         "recovered logs that could not be read, because a fault was in the way"))
-      return;
-
-    checkers::PartitionSnapshot now = marks_of(node, incarnation, partition);
-    now.partition = state_.remade.subject(partition.topic_partition(), partition.topic_id());
-    now.batches = std::move(contents.batches);
-    state_.report(rule_sets::batches, checkers::check_snapshot(now), now.batches->size());
-
-    // Set `compacted` only after that check, because a compacted log's batches are contiguous too.
-    const std::string& topic = partition.topic_partition().topic;
-    now.compacted = compacts(state_.scenario, topic) ||
-                    state_.topic_values(topic, "cleanup.policy", "log.cleanup.policy", "")
-                            .front()
-                            .find("compact") != std::string::npos;
-    Recovered& log = recovered_[partition.topic_id()][partition.id().partition][node];
-    log = {
-        .log_start = now.log_start, .log_end = now.log_end, .records = std::move(contents.records)};
-    if (now.compacted) log.compacted = compacted_replica(node, partition.log(), contents.views);
-
-    verify_acknowledged(partition, now, log);
-    compare_producers(state_, node, partition, std::move(contents.numbered));
-    const bool was_copied_anew = is_cluster(state_.scenario) &&
-                                 state_.damage.affected_log(partition.topic_partition(), node);
-    if (!state_.run.skips(
-            state_.taken_away.contains({now.partition, node}) || was_copied_anew,
-            "recovered logs that were moved or damaged, because they may be new copies"))
-      compare(std::move(now));
-    ++checks_;
-  });
-}
-
-void LogMonitor::check_producers(Broker& broker) {
-  const std::vector<std::shared_ptr<Partition>> partitions = broker.replicas().partitions();
-  for (const std::shared_ptr<Partition>& partition : partitions) {
-    // A log that has failed cannot be read.
-    if (is_being_cut(state_, *partition) || partition->log().fenced()) continue;
-    const std::int64_t end = partition->log_end_offset();
-    Contents contents = read(*partition);
-    if (!state_.run.skips(!contents.whole || partition->log_end_offset() != end,
-                          "producer states of logs that grew or failed while they were read"))
-      compare_producers(state_, broker.node_id(), *partition, std::move(contents.numbered));
-  }
-}
-
-bool has_expired_producers(const BrokerState& state, const Partition& partition) {
-  return state.run.skips(
-      state.with_expired_producers.contains(partition.name()),
-      "producer states after an expiry, because each replica expires by its own timer");
-}
-
-void compare_producers(BrokerState& state, std::int32_t node, const Partition& partition,
-                       std::vector<checkers::NumberedBatch> logged) {
-  if (has_expired_producers(state, partition)) return;
-  state.run.count(rule_sets::numbered_batches, logged.size());
-  state.report(checkers::check_producers({.node = node,
-                                          .partition = partition.topic_partition(),
-                                          .log_start = partition.log_start_offset(),
-                                          .logged = std::move(logged),
-                                          .remembered = remembered_by(partition)}));
-}
-
-void LogMonitor::check_refusal(Broker& broker, const BatchOutOfOrder& batch) {
-  checkers::NumberedBatch refused;
-  refused.producer_id = batch.producer_id;
-  refused.epoch = batch.producer_epoch;
-  refused.first_sequence = batch.first_sequence;
-  refused.last_sequence = batch.last_sequence;
-
-  for_each_partition(broker, [&](const std::shared_ptr<Partition>& partition) {
-    if (partition->name() != batch.partition) return;
-    state_.run.count(rule_sets::refusals);
-    if (auto finding = checkers::check_refusal(broker.node_id(), partition->topic_partition(),
-                                               refused, remembered_by(*partition)))
-      state_.report({*std::move(finding)});
-  });
-}
-
-// A replica that a reassignment has removed and added again has a new log.
-void LogMonitor::forget_taken_away(std::int32_t node) {
-  std::erase_if(state_.taken_away, [&](const auto& entry) {
-    const auto& [replica, given_back] = entry;
-    if (replica.second == node) last_whole_.erase({node, replica.first});
-    return replica.second == node && given_back;
-  });
-}
-
-// A single broker's log must have every acknowledged record. ClusterMonitor checks clusters,
-// because it knows which replicas must be complete.
-void LogMonitor::verify_acknowledged(const Partition& partition,
-                                     const checkers::PartitionSnapshot& now, const Recovered& log) {
-  if (is_cluster(state_.scenario) || is_unsynced(state_, partition.topic_partition().topic)) return;
-  // An older incarnation of the topic is about to be deleted.
-  if (!state_.remade.is_newest(partition.topic_partition().topic, partition.topic_id())) return;
-
-  std::vector<checkers::RecordAt> acknowledged =
-      state_.acknowledged_in(partition.topic_partition());
-  if (log.compacted) leave_out_removed(acknowledged, *log.compacted);
-  state_.run.count(rule_sets::recovered_records, acknowledged.size());
-  records_looked_up_ += acknowledged.size();
-  state_.report(checkers::check_acknowledged(now, acknowledged, log.records));
-}
-
-void LogMonitor::compare(checkers::PartitionSnapshot now) {
-  const auto [before, is_first] = last_whole_.try_emplace({now.node, now.partition});
-  if (!is_first && !is_unsynced(state_, now.partition.partition->topic))
-    state_.report(rule_sets::reread_logs, checkers::check_progress(before->second, now));
-  before->second = std::move(now);
-}
-
-LogMonitor::Contents LogMonitor::read(Partition& partition) {
-  Contents contents;
-  std::int64_t offset = partition.log_start_offset();
-  const std::int64_t end = partition.log_end_offset();
-  while (offset < end) {
-    const Result<ReadResult> found = partition.log().read(
-        offset, {.upper_bound = end, .max_bytes = read_bytes, .min_one_batch = true});
-    if (!found || found->batches.empty()) return contents;
-
-    for (const Slice& bytes : found->batches) {
-      protocol::BatchIterator batches(bytes);
-      for (;;) {
-        const Result<std::optional<protocol::BatchView>> batch = batches.next();
-        if (!batch) return contents;
-        if (!*batch) break;
-        contents.views.push_back(**batch);
-        contents.batches.push_back({(*batch)->base_offset(), (*batch)->last_offset(),
-                                    (*batch)->partition_leader_epoch(), (*batch)->crc()});
-        if ((*batch)->has_producer_id()) contents.numbered.push_back(numbered(**batch));
-        if (!add_records(**batch, contents.records)) return contents;
-      }
-    }
-    offset = found->next_offset;
-  }
-
-  contents.whole = true;
-  return contents;
+// The other rules skip a replica during its truncation, which also lowers its watermark.
+void LogMonitor::check_cut(const BrokerHost& host, const CutOrdered& order) {
+  if (order.cause != CutOrdered::leader || order.from == 0) return;
+  const TopicPartition name = partition_in(order.directory);
+  const auto found = host.broker()->replicas().partition(name.topic, name.partition);
+  if (state_.run.skips(!found || !(*found)->being_cut() || !state_.keeps_committed(name.topic),
+                       "truncations in topics that may lose committed records, or were deleted"))
+    return;
+  state_.run.count(rule_sets::log_steps);
+  if (order.from >= (*found)->high_watermark()) return;
+  report(
+      {{.anomaly = std::string(checkers::anomaly::watermark_went_back),
+        .subject = name,
+        .sentence = checkers::say("{} truncates {} at offset {}, below its own high watermark {}",
+                                  checkers::part::Node{host.node_id()}, to_string(name),
+                                  checkers::part::Offset{order.from},
+                                  checkers::part::Offset{(*found)->high_watermark()}),
+        .variant = "truncation"}});
 }
 
 }  // namespace faultline::harness

@@ -1,9 +1,9 @@
-// After a broker refuses a batch with a retriable error, the producer's next batch must not get
-// OUT_OF_ORDER_SEQUENCE_NUMBER. `RefusalMonitor` checks this.
+// Checks each batch that a broker refuses with OUT_OF_ORDER_SEQUENCE_NUMBER. The replica must not
+// remember that batch. Nor may it follow a batch that was refused with a retriable error.
 //
 // Faultline's own client recovers from that error, so its history contains no anomaly. But
-// librdkafka bumps its producer epoch, and may then write records twice. The monitor reads only the
-// brokers' responses, so it works with any client.
+// librdkafka bumps its producer epoch, and may then write records twice. The second rule reads only
+// the brokers' responses, so it works with any client.
 #pragma once
 
 #include <cstdint>
@@ -11,23 +11,25 @@
 #include <optional>
 #include <string>
 #include <tuple>
+#include <utility>
 
-#include "broker/node/broker.h"
 #include "broker/replica/trace_points.h"
 #include "checkers/verdict.h"
+#include "harness/systems/broker/monitors/monitor.h"
 
 namespace faultline::harness {
 
-class RefusalMonitor {
+class RefusalMonitor final : public Monitor {
  public:
-  /// One process of a broker: its node id, and how often that node has started.
-  using Process = std::pair<std::int32_t, std::uint64_t>;
+  explicit RefusalMonitor(WatchedCluster& cluster);
 
-  void note(Process process, const BatchRefused& batch, Time now);
-  std::optional<checkers::Finding> check(Process process, Broker& broker,
-                                         const BatchOutOfOrder& batch, Time now);
+  /// Returns the first gap of a run without invariants, once. A run with a program does not call
+  /// the cluster's check(), and has to report it.
+  std::optional<checkers::Finding> take_gap() { return std::exchange(gap_, std::nullopt); }
 
  private:
+  /// One process of a broker: its node id, and how often that node has started.
+  using Process = std::pair<std::int32_t, std::uint64_t>;
   /// A process, a partition, a producer id and a producer epoch.
   using Stream = std::tuple<Process, std::string, std::int64_t, std::int16_t>;
   struct Refusal {
@@ -35,7 +37,12 @@ class RefusalMonitor {
     Time at{};
   };
 
+  void note(const BrokerHost& host, const BatchRefused& batch);
+  void check_unknown(const BrokerHost& host, const BatchOutOfOrder& batch);
+  void check_gap(const BrokerHost& host, const BatchOutOfOrder& batch);
+
   std::map<Stream, Refusal> last_refusals_;
+  std::optional<checkers::Finding> gap_;
 };
 
 }  // namespace faultline::harness

@@ -1,7 +1,6 @@
 #include "harness/systems/broker/monitors/logs/restart_monitor.h"
 
-#include <algorithm>
-#include <iterator>
+#include <memory>
 
 namespace faultline::harness {
 namespace {
@@ -15,12 +14,13 @@ checkers::DurableMarks marks_of(const PartitionLog& log) {
 
 }  // namespace
 
-RestartMonitor::RestartMonitor(const BrokerState& state)
-    : state_(state), checkers_(disks_keep_promises(state.scenario)) {}
+RestartMonitor::RestartMonitor(WatchedCluster& cluster, const MovedReplicas& moved)
+    : Monitor(cluster), moved_(moved) {}
 
-void RestartMonitor::before_end(Broker& broker) {
+void RestartMonitor::before_end(const BrokerHost& /*host*/, const Broker& broker) {
   if (!broker.config().has_broker_role()) return;
-  if (state_.run.skips(!checkers_, "restarts in runs whose faults may destroy durable records"))
+  if (state_.run.skips(!state_.disks_keep_durable,
+                       "restarts in runs whose faults may destroy durable records"))
     return;
   std::map<TopicIdPartition, Ended>& logs = ended_[broker.node_id()];
   logs.clear();
@@ -36,18 +36,17 @@ void RestartMonitor::before_end(Broker& broker) {
   }
 }
 
-std::vector<checkers::Finding> RestartMonitor::check_recovered(Broker& broker) {
-  std::vector<checkers::Finding> findings;
-  const std::int32_t node = broker.node_id();
+void RestartMonitor::opened(const BrokerHost& host, Broker& broker) {
+  const std::int32_t node = host.node_id();
   const auto ended = ended_.extract(node);
-  if (ended.empty()) return findings;
+  if (ended.empty()) return;
 
   const auto before = [&](const TopicIdPartition& key) -> const Ended* {
     const auto found = ended.mapped().find(key);
     if (found == ended.mapped().end()) return nullptr;
     const checkers::Subject& partition = found->second.partition;
-    const bool is_other = state_.taken_away.contains({partition, node}) ||
-                          state_.damage.affected_log(*partition.partition, node);
+    const bool is_other = moved_.contains(partition, node) ||
+                          cluster_.damage().affected_log(*partition.partition, node);
     return state_.run.skips(
                is_other,
                "restarts of logs that were moved or damaged, because they may be new copies")
@@ -58,20 +57,18 @@ std::vector<checkers::Finding> RestartMonitor::check_recovered(Broker& broker) {
   for (const std::shared_ptr<Partition>& partition : broker.replicas().partitions()) {
     const Ended* log = before(partition->id());
     if (log == nullptr) continue;
-    state_.run.count(rule_sets::restarted_logs);
-    std::ranges::move(check_restart(node, log->partition, log->marks, marks_of(partition->log())),
-                      std::back_inserter(findings));
+    report(rule_sets::restarted_logs,
+           check_restart(node, log->partition, log->marks, marks_of(partition->log())));
   }
 
-  if (state_.run.skips(state_.damage.extents.contains(node),
+  if (state_.run.skips(cluster_.damage().extents.contains(node),
                        "refused logs beside damaged extents, because a broker then cannot tell "
                        "what was durable"))
-    return findings;
+    return;
   for (const TopicIdPartition& refused : broker.replicas().refused()) {
     if (const Ended* log = before({refused.topic_id, refused.partition}))
-      findings.push_back(refused_log(node, log->partition, log->marks));
+      report({refused_log(node, log->partition, log->marks)});
   }
-  return findings;
 }
 
 }  // namespace faultline::harness

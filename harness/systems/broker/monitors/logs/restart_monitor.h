@@ -2,28 +2,22 @@
 // next start recovers that state (checkers/invariants/restart_watch.h).
 #pragma once
 
+#include <cstdint>
 #include <map>
-#include <string>
-#include <vector>
 
-#include "broker/node/broker.h"
 #include "checkers/invariants/restart_watch.h"
-#include "harness/systems/broker/broker_state.h"
-#include "harness/systems/broker/monitors/logs/commit_monitor.h"
+#include "harness/systems/broker/monitors/metadata/moved_replicas.h"
+#include "harness/systems/broker/monitors/monitor.h"
 
 namespace faultline::harness {
 
-class RestartMonitor {
+class RestartMonitor final : public Monitor {
  public:
-  explicit RestartMonitor(const BrokerState& state);
+  RestartMonitor(WatchedCluster& cluster, const MovedReplicas& moved);
 
-  /// Call this just before the process ends abruptly. Does not suspend.
-  void before_end(Broker& broker);
-  /// Call this after the broker's logs are recovered, before anything changes them. Does not
-  /// suspend.
-  std::vector<checkers::Finding> check_recovered(Broker& broker);
-  /// Call this when the node's disk has been wiped.
-  void wiped(std::int32_t node) { ended_.erase(node); }
+  void before_end(const BrokerHost& host, const Broker& broker) override;
+  void opened(const BrokerHost& host, Broker& broker) override;
+  void wiped(const BrokerHost& host) override { ended_.erase(host.node_id()); }
 
  private:
   struct Ended {
@@ -31,8 +25,7 @@ class RestartMonitor {
     checkers::DurableMarks marks;
   };
 
-  const BrokerState& state_;
-  const bool checkers_;
+  const MovedReplicas& moved_;
   /// The state of the logs when their process ended, keyed by node and partition.
   std::map<std::int32_t, std::map<TopicIdPartition, Ended>> ended_;
 };

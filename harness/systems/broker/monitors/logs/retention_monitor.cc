@@ -1,7 +1,8 @@
 #include "harness/systems/broker/monitors/logs/retention_monitor.h"
 
 #include <algorithm>
-#include <memory>
+#include <string_view>
+#include <vector>
 
 #include "checkers/invariants/retention_invariants.h"
 #include "harness/systems/broker/explain/server_log.h"
@@ -11,32 +12,30 @@
 namespace faultline::harness {
 namespace {
 
-std::shared_ptr<Partition> find(Broker* broker, const std::string& directory) {
-  if (broker == nullptr) return nullptr;
-  const std::vector<std::shared_ptr<Partition>> all = broker->replicas().partitions();
-  const auto found = std::ranges::find_if(
-      all, [&](const auto& one) { return one->log().directory() == directory; });
-  return found == all.end() ? nullptr : *found;
+// A host has no broker while that starts or stops.
+const Partition* replica_on(const BrokerHost& host, std::string_view directory) {
+  return host.broker() == nullptr ? nullptr : replica_in(*host.broker(), directory);
 }
 
 }  // namespace
 
-void RetentionMonitor::take_note(std::int32_t node, Broker* broker, const sim::TraceEvent& traced) {
-  if (traced.point == &trace_log_cleaned) ++changes_.compactions;
-  if (traced.point == &trace_disk_has_space) ++changes_.disks_freed;
-  if (const auto decided = event_in<RetentionDecided>(traced))
-    check(LogName(node, decided->directory), broker, *decided);
-  if (const auto raised = event_in<LogStartRaised>(traced)) {
-    const LogName log(node, raised->directory);
-    count(log, raised->log_start, find(broker, log.second).get());
-  }
+RetentionMonitor::RetentionMonitor(WatchedCluster& cluster) : Monitor(cluster, Works::always) {
+  subscribe({&trace_log_cleaned, &trace_disk_has_space},
+            [this](const BrokerHost&, const sim::TraceEvent& traced) {
+              ++(traced.point == &trace_log_cleaned ? changes_.compactions : changes_.disks_freed);
+            });
+  subscribe<RetentionDecided>(
+      [this](const BrokerHost& host, const RetentionDecided& decided) { check(host, decided); });
+  subscribe<LogStartRaised>(
+      [this](const BrokerHost& host, const LogStartRaised& raised) { count(host, raised); });
 }
 
 // Retention traces its decision before it deletes anything. From this point on, the affected
 // records may be missing.
-void RetentionMonitor::check(const LogName& log, Broker* broker, const RetentionDecided& decided) {
+void RetentionMonitor::check(const BrokerHost& host, const RetentionDecided& decided) {
+  const LogName log(host.node_id(), decided.directory);
   const TopicPartition name = partition_in(log.second);
-  const std::shared_ptr<Partition> partition = find(broker, log.second);
+  const Partition* const partition = replica_on(host, decided.directory);
 
   checkers::RetentionStep step;
   step.node = log.first;
@@ -65,13 +64,13 @@ void RetentionMonitor::check(const LogName& log, Broker* broker, const Retention
 
 /// Counts a raised log start as a deletion if retention announced it, or else as a follower that
 /// started over.
-void RetentionMonitor::count(const LogName& log, std::int64_t log_start,
-                             const Partition* partition) {
-  const auto announced = announced_.find(log);
-  if (announced != announced_.end() && announced->second == log_start) {
+void RetentionMonitor::count(const BrokerHost& host, const LogStartRaised& raised) {
+  const auto announced = announced_.find(LogName(host.node_id(), raised.directory));
+  if (announced != announced_.end() && announced->second == raised.log_start) {
     announced_.erase(announced);
     ++changes_.deletions;
-  } else if (partition != nullptr && partition->being_cut()) {
+  } else if (const Partition* const partition = replica_on(host, raised.directory);
+             partition != nullptr && partition->being_cut()) {
     ++changes_.started_over;
   }
 }

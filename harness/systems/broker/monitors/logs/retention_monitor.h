@@ -12,30 +12,23 @@
 #include <utility>
 
 #include "broker/log/trace_points.h"
-#include "broker/node/broker.h"
-#include "harness/systems/broker/broker_state.h"
+#include "harness/systems/broker/monitors/monitor.h"
 #include "harness/systems/kafka/findings.h"
-#include "sim/trace_log.h"
 
 namespace faultline::harness {
 
-class RetentionMonitor {
+class RetentionMonitor final : public Monitor {
  public:
-  explicit RetentionMonitor(BrokerState& state) : state_(state) {}
-
-  /// Handles an event that a broker's log has just traced. Most events are ignored. `broker` is
-  /// nullptr while the broker starts or stops. Does not suspend.
-  void take_note(std::int32_t node, Broker* broker, const sim::TraceEvent& traced);
+  explicit RetentionMonitor(WatchedCluster& cluster);
 
   const LogChanges& changes() const { return changes_; }
 
  private:
   using LogName = std::pair<std::int32_t, std::string>;  // A node and a directory.
 
-  void check(const LogName& log, Broker* broker, const RetentionDecided& decided);
-  void count(const LogName& log, std::int64_t log_start, const Partition* partition);
+  void check(const BrokerHost& host, const RetentionDecided& decided);
+  void count(const BrokerHost& host, const LogStartRaised& raised);
 
-  BrokerState& state_;
   /// The start offset that retention has announced for each log.
   std::map<LogName, std::int64_t> announced_;
   LogChanges changes_;

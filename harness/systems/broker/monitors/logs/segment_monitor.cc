@@ -4,9 +4,10 @@
 
 #include "base/endian.h"
 #include "broker/log/trace_points.h"
+#include "broker/node/clean_shutdown.h"
 #include "broker/replica/repair/durable_extents.h"
 #include "broker/replica/trace_points.h"
-#include "harness/systems/broker/monitors/logs/log_monitor.h"
+#include "harness/systems/broker/monitors/logs/log_snapshots.h"
 
 namespace faultline::harness {
 namespace {
@@ -47,15 +48,29 @@ checkers::SegmentIndex index_of(const Segment& segment) {
 
 }  // namespace
 
+SegmentMonitor::SegmentMonitor(WatchedCluster& cluster, const BrokerHost& host, Broker& broker,
+                               DiskClaims& claims, const LogEvents& events)
+    : state_(cluster.state()),
+      damage_(cluster.damage()),
+      durability_(claims.of(host)),
+      events_(events),
+      node_(host.node()),
+      broker_(broker),
+      first_disk_(broker.log_directories().all().front().disk),
+      second_root_(host.mounted_root()) {
+  check_recovered();
+}
+
 std::vector<const TracePoint*> SegmentMonitor::points() {
-  return {&trace_log_synced, &trace_log_truncated, &trace_log_cleaned, &LogCheckpointed::point,
-          &BeganLeading::point};
+  return {&trace_log_synced,       &trace_log_truncated, &trace_log_cleaned,
+          &LogCheckpointed::point, &BeganLeading::point, &closes_cleanly};
 }
 
 void SegmentMonitor::take(const sim::TraceEvent& traced) {
+  if (traced.point == &closes_cleanly) return check_closed();
   Replica* const replica = replica_of(traced.fields.front().text);
   if (replica == nullptr) return;
-  const std::shared_ptr<Partition> partition = replica->partition.lock();
+  const std::shared_ptr<const Partition> partition = replica->partition.lock();
   const PartitionLog& log = partition->log();
 
   if (traced.point == &LogCheckpointed::point) {
@@ -82,6 +97,7 @@ void SegmentMonitor::take(const sim::TraceEvent& traced) {
 
 void SegmentMonitor::check_recovered() {
   for (const std::shared_ptr<Partition>& partition : broker_.replicas().partitions()) {
+    replicas_.try_emplace(partition->log().directory(), replica_for(*partition));
     Replica* const replica = replica_of(partition->log().directory());
     if (replica == nullptr || !read_files(*replica, *partition)) continue;
     check_durable(*replica, partition->log());
@@ -89,6 +105,7 @@ void SegmentMonitor::check_recovered() {
   }
 }
 
+// A clean shutdown claims that each log of the process is durable to its end.
 void SegmentMonitor::check_closed() {
   for (const auto& [directory, replica] : replicas_) {
     const std::string folder = replica.root + directory;
@@ -105,29 +122,26 @@ void SegmentMonitor::check_closed() {
   }
 }
 
+SegmentMonitor::Replica SegmentMonitor::replica_for(const Partition& partition) const {
+  const bool is_first = &partition.log().context().disk == first_disk_;
+  return {partition.weak_from_this(),
+          is_first ? "" : second_root_ + "/",
+          {broker_.node_id(), partition.topic_partition()}};
+}
+
 /// Returns nullptr if the log is not in use, or cannot be checked.
 SegmentMonitor::Replica* SegmentMonitor::replica_of(std::string_view directory) {
   auto found = replicas_.find(directory);
-  std::shared_ptr<Partition> partition =
-      found == replicas_.end() ? nullptr : found->second.partition.lock();
+  const Partition* partition =
+      found == replicas_.end() ? nullptr : found->second.partition.lock().get();
   if (partition == nullptr || partition->is_retired()) {
-    const std::vector<std::shared_ptr<Partition>> all = broker_.replicas().partitions();
-    const auto named = std::ranges::find_if(all, [&](const auto& one) {
-      return one->log().directory() == directory && !one->is_retired();
-    });
-    if (named == all.end()) return nullptr;
-
-    partition = *named;
-    const bool is_first =
-        &partition->log().context().disk == broker_.log_directories().all().front().disk;
-    Replica fresh{partition,
-                  is_first ? "" : second_root_ + "/",
-                  {broker_.node_id(), partition->topic_partition()}};
-    found = replicas_.insert_or_assign(std::string(directory), std::move(fresh)).first;
+    partition = replica_in(broker_, directory);
+    if (partition == nullptr || partition->is_retired()) return nullptr;
+    found = replicas_.insert_or_assign(std::string(directory), replica_for(*partition)).first;
   }
   Run& run = state_.run;
   const bool is_exempt =
-      run.skips(state_.damage.affected_log(partition->topic_partition(), broker_.node_id()),
+      run.skips(damage_.affected_log(partition->topic_partition(), broker_.node_id()),
                 "claims of logs that a fault has damaged, because their files are not the truth") ||
       run.skips(partition->log().fenced() || Fiber::current()->cancelled(),
                 "claims of logs that have failed or are closing, because a write may be half done");
@@ -149,14 +163,14 @@ bool SegmentMonitor::read_files(Replica& replica, const Partition& partition) {
 
   // Only a leader accepts batches. After a truncation or a compaction, none of them is new.
   const bool checks_fences =
-      has_only_grown && partition.leads() && !has_expired_producers(state_, partition);
+      has_only_grown && partition.leads() && !events_.has_expired_producers(partition);
   for (std::size_t i = 0; i < segments.size(); ++i) {
     const Segment& segment = *segments[i];
     if (i == replica.files.size()) replica.files.push_back({segments[i], segment.cuts()});
     std::uint64_t& position = replica.files[i].bytes;
     if (position == segment.written_bytes) continue;
 
-    const std::string path = replica.root + segment.path;
+    const std::string_view path = replica.on_disk(segment.path);
     const std::optional<sim::FileState> file = state_.world.file_state(node_, path);
     if (!file || file->is_damaged) return false;
     const Slice unread = *state_.world.peek(node_, path, position);
@@ -182,7 +196,7 @@ void SegmentMonitor::check_durable(Replica& replica, const PartitionLog& log) {
   const std::span<const checkers::StoredBatch> unsynced = replica.model.from(end);
   for (const SegmentPtr& segment : log.segments().all()) {
     if (segment->next_offset < from || segment->base_offset > end) continue;
-    const std::string path = replica.root + segment->path;
+    const std::string_view path = replica.on_disk(segment->path);
     const std::optional<sim::FileState> file = state_.world.file_state(node_, path);
     if (!file || durability_.skips_damaged(*file)) continue;
 
@@ -199,15 +213,16 @@ void SegmentMonitor::check_durable(Replica& replica, const PartitionLog& log) {
 
 // Recovery ignores a segment below the log start, and one that compaction has replaced. It would
 // take any other for a part of the log.
-void SegmentMonitor::check_removals(const Replica& replica, const PartitionLog& log) {
-  const std::string folder = replica.root + log.directory();
+void SegmentMonitor::check_removals(Replica& replica, const PartitionLog& log) {
+  const std::string_view folder = replica.on_disk(log.directory());
   for (const std::string& name : state_.world.unsynced_removals(node_, folder)) {
     const std::optional<SegmentName> segment = SegmentName::parse(name);
     const bool is_trusted =
         segment ? segment->base_offset >= std::max(log.log_start(), log.compaction().reach)
                 : name == producer_file || name == compaction_file;
     if (is_trusted)
-      durability_.check("a truncation", {.path = folder + "/" + name, .may_return = true});
+      durability_.check("a truncation",
+                        {.path = fmt::format("{}/{}", folder, name), .may_return = true});
   }
 }
 
@@ -253,7 +268,7 @@ void SegmentMonitor::check_log(Replica& replica, const Partition& partition) {
   state_.run.count(rule_sets::rebuilt_logs);
   report(replica.model.check_stable({log.log_start(), partition.last_stable_offset(),
                                      partition.high_watermark(),
-                                     state_.highest_watermarks[log.directory()]}));
+                                     events_.highest_watermark(log.directory())}));
   if (batches.size() < replica.compare_at) return;
   replica.compare_at = batches.size() * 3 / 2 + 4;
   compare(replica, partition);
@@ -283,7 +298,7 @@ void SegmentMonitor::compare(const Replica& replica, const Partition& partition)
     if (batch.producer_id >= 0) numbered.push_back(batch);
     if (!cached_from && log.tail().holds(batch.base_offset)) cached_from = batch.base_offset;
   }
-  compare_producers(state_, broker_.node_id(), partition, std::move(numbered));
+  compare_producers(state_, events_, broker_.node_id(), partition, std::move(numbered));
   if (!cached_from) return;
   for (const Slice& cached : log.tail().read(*cached_from, {INT64_MAX, INT32_MAX}).batches)
     report(model.check_cached(stored_batch(read_batch_header(cached.bytes()).value(), 0)));

@@ -6,7 +6,10 @@
 
 #include "base/random.h"
 #include "base/text.h"
+#include "broker/replica/trace_points.h"
+#include "harness/systems/broker/explain/server_log.h"
 #include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/spec/targets.h"
 
 namespace faultline::harness {
 namespace {
@@ -23,58 +26,56 @@ checkers::BrokerView view_of(const metadata::BrokerRecord& record) {
 
 }  // namespace
 
-checkers::Subject subject_with_id(const TopicPartition& partition, const Uuid& topic_id) {
-  return {to_string(partition) + " (" + to_string(topic_id) + ")", partition};
+DecisionMonitor::DecisionMonitor(WatchedCluster& cluster, const ViewMonitor& views,
+                                 MovedReplicas& moved)
+    : Monitor(cluster),
+      views_(views),
+      moved_(moved),
+      is_enabled_(metadata_keep_promises(state_.scenario)) {
+  subscribe<MemberProposed>([this](const BrokerHost&, const MemberProposed& member) {
+    vouched_for_.emplace(partition_in(member.directory), member.partition_epoch,
+                         member.broker_epoch);
+  });
 }
 
-checkers::PartitionView view_of(const metadata::ClusterImage& image, const std::string& topic,
-                                const metadata::PartitionRecord& record) {
-  std::vector<std::int32_t> fenced;
-  for (const std::int32_t replica : record.replicas) {
-    const metadata::BrokerRecord* broker = image.broker(replica);
-    if (broker != nullptr && broker->fenced) fenced.push_back(replica);
-  }
-  return {.partition = TopicPartition{topic, record.partition},
-          .leader = record.leader,
-          .leader_epoch = record.leader_epoch,
-          .partition_epoch = record.partition_epoch,
-          .replicas = record.replicas,
-          .isr = record.isr,
-          .elr = record.elr,
-          .last_known = record.last_known_elr,
-          .fenced = std::move(fenced),
-          .recovering = record.recovering};
+// CommitMonitor is about to rely on the new metadata, and has to know of an unclean election.
+void DecisionMonitor::spot_check(RunningServers servers) {
+  if (views_.applied() == views_as_of_) return;
+  cluster_.replicas().refresh(servers);
+  look(servers);
 }
 
-std::vector<checkers::Finding> DecisionMonitor::check(std::span<const RunningServer> servers) {
+void DecisionMonitor::look(RunningServers servers) {
+  views_as_of_ = views_.applied();
   if (state_.run.skips(
           !is_enabled_,
           "the controller's decisions in runs whose faults may destroy the quorum's log"))
-    return {};
+    return;
   const raft::Core* furthest = nullptr;
   for (const RunningServer& server : servers) {
     const raft::Core& core = server.broker->quorum().core();
     if (furthest == nullptr || core.commit_index() > furthest->commit_index()) furthest = &core;
   }
-  if (furthest == nullptr) return {};
+  if (furthest == nullptr) return;
 
   if (furthest->commit_index() > last_) follow_to(*furthest, servers);
   for (const RunningServer& server : servers) {
-    if (!server.broker->config().has_broker_role()) continue;
+    if (!server.has_replicas()) continue;
     check_damage(server);
-    check_beliefs(server);
+    changes_.take(server, [&](const Partition& partition) {
+      if (partition.leads()) check_belief(server.broker->node_id(), partition);
+      return Recheck::if_changed;
+    });
   }
-  return std::exchange(findings_, {});
 }
 
-void DecisionMonitor::follow_to(const raft::Core& furthest,
-                                std::span<const RunningServer> servers) {
+void DecisionMonitor::follow_to(const raft::Core& furthest, RunningServers servers) {
   if (!started_ || furthest.log().base().index > last_) start_over(servers);
   if (!started_ || furthest.log().base().index > last_) return;
   while (last_ < furthest.commit_index()) follow(furthest.log().at(raft::Index(last_.value() + 1)));
 }
 
-void DecisionMonitor::start_over(std::span<const RunningServer> servers) {
+void DecisionMonitor::start_over(RunningServers servers) {
   const control::MetadataLog* newest = nullptr;
   for (const RunningServer& server : servers) {
     const control::MetadataLog& metadata = server.broker->metadata();
@@ -118,8 +119,7 @@ void DecisionMonitor::take(const metadata::Record& record) {
   if (const auto* partition = std::get_if<metadata::PartitionRecord>(&record))
     check_record(*partition);
   if (const auto* ids = std::get_if<metadata::ProducerIdsRecord>(&record)) {
-    state_.run.count(rule_sets::producer_ids);
-    add(watch_.gave_producer_ids(ids->next_producer_id));
+    report(rule_sets::producer_ids, watch_.gave_producer_ids(ids->next_producer_id));
   }
   if (const auto* broker = std::get_if<metadata::BrokerRecord>(&record)) {
     const auto known = brokers_.find(broker->broker_id);
@@ -141,26 +141,23 @@ void DecisionMonitor::check_record(const metadata::PartitionRecord& record) {
   to.partition = state_.remade.subject({topic->name, record.partition}, record.topic_id);
 
   for (const std::int32_t node : from.replicas) {
-    if (!replication::contains(to.replicas, node)) state_.taken_away[{to.partition, node}] = false;
+    if (!replication::contains(to.replicas, node)) moved_.note_removed(to.partition, node);
   }
-  for (const std::int32_t node : to.replicas) {
-    const auto taken = state_.taken_away.find({to.partition, node});
-    if (taken != state_.taken_away.end()) taken->second = true;
-  }
+  for (const std::int32_t node : to.replicas) moved_.note_assigned(to.partition, node);
 
   const auto vouched_for = [&](std::int64_t broker_epoch) {
-    return state_.vouched_for.contains(
+    return vouched_for_.contains(
         {{topic->name, record.partition}, from.partition_epoch, broker_epoch});
   };
-  add(checkers::DecisionWatch::admitted(from, to, brokers_, vouched_for));
+  report(checkers::DecisionWatch::admitted(from, to, brokers_, vouched_for));
   if (to.recovering) elected_uncleanly_.insert(to.partition);
 
   // Kafka compares no logs. It elects a last known leader as soon as that one is back (KIP-966).
   if (is_like_kafka(state_.scenario) && replication::contains(from.last_known, to.leader))
     from.last_known = {to.leader};
   from.partition = to.partition = subject_with_id({topic->name, record.partition}, record.topic_id);
-  state_.run.count(rule_sets::partition_decisions);
-  add(watch_.decided(from, to, brokers_, state_.allows_unclean_election(topic->name)));
+  report(rule_sets::partition_decisions,
+         watch_.decided(from, to, brokers_, state_.allows_unclean_election(topic->name)));
 }
 
 void DecisionMonitor::check_eligible(const TopicIdPartition& id) {
@@ -183,8 +180,7 @@ void DecisionMonitor::check_eligible(const TopicIdPartition& id) {
 
   checkers::PartitionView view = view_of(image_, topic, *record);
   view.partition = subject_with_id({topic, id.partition}, id.topic_id);
-  state_.run.count(rule_sets::eligible_sets);
-  add(watch_.eligible(view, *minimum));
+  report(rule_sets::eligible_sets, watch_.eligible(view, *minimum));
 }
 
 void DecisionMonitor::check_registration(const metadata::BrokerRecord& record) {
@@ -200,9 +196,9 @@ void DecisionMonitor::check_registration(const metadata::BrokerRecord& record) {
   }
 
   const auto before = brokers_before_.find(record.broker_id);
-  state_.run.count(rule_sets::registrations);
-  add(watch_.registered(before == brokers_before_.end() ? nullptr : &before->second,
-                        view_of(record), partitions));
+  report(rule_sets::registrations,
+         watch_.registered(before == brokers_before_.end() ? nullptr : &before->second,
+                           view_of(record), partitions));
 }
 
 // A broker's registration must have reported all damage that the broker found when it opened its
@@ -221,36 +217,26 @@ void DecisionMonitor::check_damage(const RunningServer& server) {
   for (const TopicIdPartition& name : server.broker->replicas().damaged()) {
     const auto partition = asked->second.partitions.find({name.topic_id, name.partition});
     if (partition == asked->second.partitions.end()) continue;
-    state_.run.count(rule_sets::damaged_logs);
-    add(checkers::DecisionWatch::reported_damage(asked->first, asked->second.broker_epoch,
-                                                 partition->second));
+    report(rule_sets::damaged_logs,
+           checkers::DecisionWatch::reported_damage(asked->first, asked->second.broker_epoch,
+                                                    partition->second));
   }
   to_be_asked_.erase(asked);
 }
 
-/// Checks each partition leader's view of the committed state against the controller's decisions.
-void DecisionMonitor::check_beliefs(const RunningServer& server) {
-  for (const std::shared_ptr<Partition>& partition : server.broker->replicas().partitions()) {
-    if (!partition->leads()) continue;
-    const replication::PartitionState& committed = partition->leading()->isr().committed();
-    const TopicIdPartition key = partition->id();
-    std::int32_t& checked =
-        believed_.try_emplace({server.broker->node_id(), key}, -1).first->second;
-    if (std::exchange(checked, committed.partition_epoch) == committed.partition_epoch) continue;
+/// Checks a leader's view of the committed state against the controller's decisions.
+void DecisionMonitor::check_belief(std::int32_t node, const Partition& partition) {
+  const replication::PartitionState& committed = partition.leading()->isr().committed();
+  std::int32_t& checked = believed_.try_emplace({node, partition.id()}, -1).first->second;
+  if (std::exchange(checked, committed.partition_epoch) == committed.partition_epoch) return;
 
-    checkers::PartitionView belief;
-    belief.partition = subject_with_id(partition->topic_partition(), partition->topic_id());
-    belief.leader = committed.leader;
-    belief.leader_epoch = committed.leader_epoch;
-    belief.partition_epoch = committed.partition_epoch;
-    belief.isr = committed.isr;
-    state_.run.count(rule_sets::beliefs);
-    add(watch_.believed(server.broker->node_id(), belief));
-  }
-}
-
-void DecisionMonitor::add(std::vector<checkers::Finding> findings) {
-  std::move(findings.begin(), findings.end(), std::back_inserter(findings_));
+  checkers::PartitionView belief;
+  belief.partition = subject_with_id(partition.topic_partition(), partition.topic_id());
+  belief.leader = committed.leader;
+  belief.leader_epoch = committed.leader_epoch;
+  belief.partition_epoch = committed.partition_epoch;
+  belief.isr = committed.isr;
+  report(rule_sets::beliefs, watch_.believed(node, belief));
 }
 
 }  // namespace faultline::harness

@@ -6,53 +6,50 @@
 // entries are not checked.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <set>
-#include <span>
-#include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "broker/metadata/image.h"
 #include "checkers/invariants/decision_watch.h"
-#include "harness/systems/broker/broker_state.h"
-#include "harness/systems/broker/monitors/logs/commit_monitor.h"
+#include "harness/systems/broker/monitors/metadata/moved_replicas.h"
+#include "harness/systems/broker/monitors/metadata/view_monitor.h"
+#include "harness/systems/broker/monitors/monitor.h"
 
 namespace faultline::harness {
 
-/// Converts a partition's record to the form that the checkers use.
-checkers::PartitionView view_of(const metadata::ClusterImage& image, const std::string& topic,
-                                const metadata::PartitionRecord& record);
-
-/// Names a partition together with its topic id, because a recreated topic keeps its name.
-checkers::Subject subject_with_id(const TopicPartition& partition, const Uuid& topic_id);
-
-class DecisionMonitor {
+class DecisionMonitor final : public Monitor {
  public:
-  explicit DecisionMonitor(BrokerState& state)
-      : state_(state), is_enabled_(metadata_keep_promises(state.scenario)) {}
+  DecisionMonitor(WatchedCluster& cluster, const ViewMonitor& views, MovedReplicas& moved);
 
-  /// Does not suspend.
-  std::vector<checkers::Finding> check(std::span<const RunningServer> servers);
+  void look(RunningServers servers) override;
+  void spot_check(RunningServers servers) override;
+
   /// Returns the partitions that have ever had an unclean leader election.
   const std::set<checkers::Subject>& elected_uncleanly() const { return elected_uncleanly_; }
+  /// Returns whether a snapshot has hidden decisions, and so maybe such an election.
   bool has_gaps() const { return has_gaps_; }
 
  private:
-  void follow_to(const raft::Core& furthest, std::span<const RunningServer> servers);
-  void start_over(std::span<const RunningServer> servers);
+  void follow_to(const raft::Core& furthest, RunningServers servers);
+  void start_over(RunningServers servers);
   void follow(const raft::Entry& entry);
   void take(const metadata::Record& record);
   void check_record(const metadata::PartitionRecord& record);
   void check_registration(const metadata::BrokerRecord& record);
   void check_eligible(const TopicIdPartition& id);
   void check_damage(const RunningServer& server);
-  void check_beliefs(const RunningServer& server);
-  void add(std::vector<checkers::Finding> findings);
+  void check_belief(std::int32_t node, const Partition& partition);
 
-  BrokerState& state_;
+  const ViewMonitor& views_;
+  MovedReplicas& moved_;
   /// Whether the checks apply to this scenario.
   const bool is_enabled_;
+  ReplicaTable::Changes changes_{cluster_.replicas()};
+  std::int64_t views_as_of_ = -1;  // ViewMonitor::applied() at the last look.
   metadata::ClusterImage image_;
   raft::Index last_;  // The last entry that was applied to `image_`.
   bool started_ = false;
@@ -73,7 +70,9 @@ class DecisionMonitor {
   std::map<std::pair<std::int32_t, TopicIdPartition>, std::int32_t> believed_;
   std::set<checkers::Subject> elected_uncleanly_;
   std::set<TopicIdPartition> with_elr_;
-  std::vector<checkers::Finding> findings_;
+  /// The ISR members that leaders have proposed. Each entry holds the partition, its partition
+  /// epoch, and the member's broker epoch.
+  std::set<std::tuple<TopicPartition, std::int64_t, std::int64_t>> vouched_for_;
 };
 
 }  // namespace faultline::harness

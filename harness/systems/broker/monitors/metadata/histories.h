@@ -3,26 +3,26 @@
 // quorum.
 #pragma once
 
-#include <cstdint>
 #include <map>
-#include <memory>
 #include <string>
 #include <tuple>
-#include <vector>
 
-#include "harness/systems/broker/cluster/broker_host.h"
+#include "harness/systems/broker/monitors/monitor.h"
 #include "harness/systems/quorum/history_monitor.h"
 
 namespace faultline::harness {
 
-std::vector<HistoryMonitor::Server> quorum_servers(
-    const std::vector<std::unique_ptr<BrokerHost>>& hosts);
-
-/// Reports a leader that goes on serving the fetches of a follower from another history.
-class FetchMonitor {
+class BrokerHistories final : public Monitor {
  public:
-  /// Call this function at each tick.
-  void check(const std::vector<std::unique_ptr<BrokerHost>>& hosts, HistoryMonitor& histories);
+  explicit BrokerHistories(WatchedCluster& cluster);
+
+  void opened(const BrokerHost& host, Broker& broker) override {
+    histories_.watch(host.name(), broker.quorum());
+  }
+  void wiped(const BrokerHost& host) override { histories_.forget(host.name()); }
+  void tick(RunningServers servers) override;
+  /// See HistoryMonitor::settle().
+  void settle() { histories_.settle(); }
 
  private:
   struct Fetches {
@@ -30,6 +30,9 @@ class FetchMonitor {
     int count = 0;
   };
 
+  void check_fetches();
+
+  HistoryMonitor histories_;
   /// The fetches served since leader and follower were first seen to diverge, keyed by leader,
   /// follower and partition.
   std::map<std::tuple<std::string, std::string, std::string>, Fetches> served_;

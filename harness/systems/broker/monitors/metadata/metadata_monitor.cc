@@ -1,6 +1,6 @@
 #include "harness/systems/broker/monitors/metadata/metadata_monitor.h"
 
-#include <iterator>
+#include <utility>
 
 #include "sim/hash.h"
 
@@ -58,36 +58,33 @@ std::uint64_t restored_digest(const metadata::ClusterImage& image) {
 
 }  // namespace
 
-std::vector<checkers::Finding> MetadataMonitor::check(Run& run,
-                                                      std::span<const RunningServer> servers) {
-  std::vector<checkers::Finding> findings;
+void MetadataMonitor::look(RunningServers servers) {
   std::size_t looked = 0;
   for (std::size_t i = 0; i < servers.size() && looked < images_per_check; ++i) {
     const RunningServer& server = servers[(first_ + i) % servers.size()];
-    const metadata::ClusterImage& image = server.broker->image();
-    const std::pair now{server.incarnation, image.applied()};
-    if (std::exchange(seen_[server.name], now) == now) continue;
+    const ImageVersion now = ImageVersion::of(server);
+    if (std::exchange(seen_[server.index], now) == now) continue;
     // If a cluster's only broker restarts with an empty disk, it creates a new cluster.
     if (std::exchange(cluster_id_, server.broker->cluster_id()) != server.broker->cluster_id())
       watch_ = {};
     ++looked;
-    std::vector<checkers::Finding> found = check_one(run, server.broker->node_id(), image);
-    std::move(found.begin(), found.end(), std::back_inserter(findings));
+    check(server.broker->node_id(), server.broker->image());
   }
   ++first_;
-  return findings;
 }
 
 // Processes that have applied the same number of records must have the same metadata. So only the
 // first such image is checked in full, and the others are compared with it.
-std::vector<checkers::Finding> MetadataMonitor::check_one(Run& run, std::int32_t node,
-                                                          const metadata::ClusterImage& image) {
+void MetadataMonitor::check(std::int32_t node, const metadata::ClusterImage& image) {
   const checkers::MetadataSnapshot now{
       .node = node, .applied = image.applied(), .digest = digest_of(image)};
-  run.count(watch_.knows(now.applied) ? rule_sets::image_copies : rule_sets::images);
-  if (watch_.knows(now.applied)) return watch_.observe(now);
+  if (watch_.knows(now.applied)) {
+    report(rule_sets::image_copies, watch_.observe(now));
+    return;
+  }
   watch_.observe(now);
-  return checkers::check_metadata(now, image.broken_invariants(), restored_digest(image));
+  report(rule_sets::images,
+         checkers::check_metadata(now, image.broken_invariants(), restored_digest(image)));
 }
 
 }  // namespace faultline::harness
