@@ -123,6 +123,7 @@ CALLED_FROM_OUTSIDE = (
     "from_json",
     "showValue",
     "mutant",
+    "total_queue_history",
 )
 
 

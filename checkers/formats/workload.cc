@@ -264,8 +264,17 @@ Result<Workload> workload_of_model(std::string_view name) {
                                         : fmt::format("did you mean {}?", near)));
 }
 
+// If the history is one long line, an event ends where the next map begins.
+std::string_view without_last_event(std::string_view sample) {
+  std::size_t end = sample.rfind('\n') + 1;
+  if (end > sample.size() / 2) return sample.substr(0, end);
+  for (const std::string_view boundary : {"},{", "}, {", "} {", "}{"})
+    end = std::max(end, sample.rfind(boundary) + 1);
+  return sample.substr(0, end);
+}
+
 Guess guess_workload(Format format, std::string_view sample, bool whole) {
-  if (!whole) sample = sample.substr(0, sample.rfind('\n') + 1);
+  if (!whole) sample = without_last_event(sample);
   const Seen seen = summarize_sample(format, sample);
   if (!seen.stated.empty()) {
     if (const auto stated = parse_workload(seen.stated)) return {stated, "the header says so"};

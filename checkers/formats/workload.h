@@ -59,6 +59,9 @@ struct Guess {
   bool tentative = false;
 };
 
+/// Returns `sample` without its last event, which may be cut off.
+std::string_view without_last_event(std::string_view sample);
+
 /// Guesses the workload of the history that begins with `sample`. `whole` means that the sample is
 /// the entire history.
 Guess guess_workload(Format format, std::string_view sample, bool whole);

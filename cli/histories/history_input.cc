@@ -120,8 +120,8 @@ std::uint64_t HistoryInput::bytes_read() const {
 formats::Guess HistoryInput::guess_of(const Part& part) const {
   const std::string_view first = part.input->window();
   if (part.input->complete()) return formats::guess_workload(format_, first, true);
-  const std::string sample = std::string(first.substr(0, first.rfind('\n') + 1)) +
-                             last_lines(part.file.get(), first.size());
+  const std::string sample =
+      std::string(formats::without_last_event(first)) + last_lines(part.file.get(), first.size());
   return formats::guess_workload(format_, sample, true);
 }
 

@@ -136,3 +136,13 @@ def test_the_texts_of_a_history_stay_text(option, folder):
         graph = (folder / "g.dot").read_text()
         assert graph.endswith("}\n") and "\0" not in graph
         assert "&amp;lt;" in graph and "&lt;" not in graph
+
+
+@pytest.mark.parametrize("porcupine", [False, True])
+def test_the_kind_of_a_history_in_one_long_line_is_detected(porcupine, folder):
+    events = [{"process": 0, "type": kind, "f": "read"} for kind in ("invoke", "ok")]
+    if porcupine:
+        events = [{"ClientId": 0, "Input": {"op": "read"}, "Call": 0, "Output": None, "Return": 1}]
+    padded = [event | {"Metadata": "x" * 5000} for event in events]
+    (folder / "h").write_text(json.dumps(padded * 1000))
+    assert "model register" in faultline("check", "h", status=0).stdout
