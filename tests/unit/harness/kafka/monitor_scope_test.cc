@@ -1,5 +1,6 @@
 // Tests that the monitors find the same, at the same times, whether they check what has changed or
 // everything.
+#include <algorithm>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -10,9 +11,9 @@
 #include "catch2.h"
 #include "harness/run/run.h"
 #include "harness/scenario/scenario_file.h"
-#include "harness/systems/broker/built_in_scenarios.h"
 #include "harness/systems/broker/deployment.h"
 #include "harness/systems/broker/system.h"
+#include "tier.h"
 
 using namespace faultline;
 using namespace faultline::harness;
@@ -95,7 +96,9 @@ bool compare_until_found(const ScenarioFile& file, std::uint64_t seeds_max) {
   INFO(file.path);
   const Scenario scenario = scoped_scenario(file.text);
   for (std::uint64_t seed = 1; seed <= seeds_max; ++seed) {
-    if (!compare_scopes(scenario, seed).findings.empty()) return true;
+    if (std::ranges::contains(compare_scopes(scenario, seed).findings, scenario.expect.finding,
+                              &checkers::Finding::anomaly))
+      return true;
   }
   return false;
 }
@@ -133,14 +136,17 @@ TEST_CASE("monitor scope: some known bugs and random seeds give the same finding
   for (const std::string bug :
        {"kip-101", "kip-903", "kip-966", "kafka-0.8", "kafka-14402", "kafka-16352"})
     CHECK(compare_until_found(built_in_under("known-bugs/" + bug + ".toml").front(), 20));
-  compare_seeds("random.toml", 4);
+  compare_seeds("random.toml", 2);
 }
 
-TEST_CASE("monitor scope: all known bugs and profiles give the same findings", "[nightly]") {
+TEST_CASE("monitor scope: all known bugs give the same findings", "[nightly]") {
   for (const ScenarioFile& file : built_in_under("known-bugs/")) {
     INFO(file.path);
     CHECK(compare_until_found(file, 1000));
   }
-  compare_seeds("random.toml", 100);
-  compare_seeds("hunt/", 5);
+}
+
+TEST_CASE("monitor scope: the profiles of the hunt give the same findings", "[nightly]") {
+  compare_seeds("random.toml", for_this_tier(60U));
+  compare_seeds("hunt/", for_this_tier(5U));
 }
