@@ -34,7 +34,7 @@ class TextPieces {
   void split(std::string_view result, std::uint32_t completion) {
     pieces_.clear();
     ways_.assign(result.size() + 1, 0);
-    if (seen_[puts].sources > 0) add_piece({0, 0, puts}, 1);
+    if (seen_[puts].sources > 0) add_piece({0, 0, puts, false}, 1);
     match(puts, result, 0, 1);
     for (std::size_t from = 0; from < result.size(); ++from) {
       if (ways_[from] > 0) match(appends, result, from, ways_[from]);
@@ -44,7 +44,7 @@ class TextPieces {
     reaches_end.back() = true;
     for (const Piece& piece : std::views::reverse(pieces_)) {
       if (!reaches_end[piece.to]) continue;
-      reaches_end[piece.from] = true;
+      if (piece.is_append) reaches_end[piece.from] = true;  // Nothing precedes a put.
       seen_[piece.node].need_by(ways_.back() == 1 ? completion : no_event);
     }
   }
@@ -54,6 +54,7 @@ class TextPieces {
     std::size_t from;
     std::size_t to;
     std::uint32_t node;
+    bool is_append;
   };
 
   static constexpr std::uint32_t puts = 0;
@@ -71,11 +72,12 @@ class TextPieces {
 
   // Adds each text of the trie `node` that `result` has at `from`, except for the empty one.
   void match(std::uint32_t node, std::string_view result, std::size_t from, int ways) {
+    const bool is_append = node == appends;
     for (std::size_t at = from; at < result.size(); ++at) {
       const auto child = children_.find(edge(node, result[at]));
       if (child == children_.end()) return;
       node = child->second;
-      if (seen_[node].sources > 0) add_piece({from, at + 1, node}, ways);
+      if (seen_[node].sources > 0) add_piece({from, at + 1, node, is_append}, ways);
     }
   }
 
