@@ -250,15 +250,18 @@ void Consumer::fetch(std::int32_t broker, const std::vector<Asked>& asked,
 
   // If the session has ended meanwhile, the next request fetches its records again.
   std::size_t next = 0;
+  bool has_diverged = false;  // The session would not repeat the partition's end.
   for (const auto& topic : response->responses) {
     for (const auto& said : topic.partitions) {
       const Asked* const one = round.is_incremental()
                                    ? session.find(topic, said.partition_index)
                                    : find_asked(asked, next, topic, said.partition_index);
       if (one != nullptr) accept(broker, *one, said);
+      has_diverged = has_diverged || said.diverging_epoch.epoch >= 0;
     }
   }
-  if (round.epoch != fetch_cache::closing_epoch && !session.finish(round, *response))
+  if (round.epoch != fetch_cache::closing_epoch &&
+      (!session.finish(round, *response) || has_diverged))
     end_session(session);
 }
 
