@@ -1,6 +1,7 @@
 faultline_component(html
   SUBFOLDERS . details
   COLD
+  HOT diagram_json.cc markup.cc thinned_states.cc details/*.cc
   DEPS reports checkers base
   PRIVATE_LIBS nlohmann_json::nlohmann_json fmt::fmt)
 
