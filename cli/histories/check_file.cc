@@ -302,7 +302,6 @@ class FileChecker {
     outcome_.verdict.vacuity = read.vacuity;
     outcome_.said.push_back({"decided by", std::string(result.algorithm)});
     outcome_.extra["linearizability"] = reports::linearizability_json(result);
-    if (!has_observation(read)) doubt_ = only_writes;
     if (const std::vector<std::string> sets = formats::unread_sets(read); !sets.empty()) {
       doubt_ = fmt::format(
           "no read has looked at {}{} since elements were added, so it is unknown whether they are "

@@ -186,9 +186,6 @@ def test_a_comment_may_come_first_in_every_format(comment):
 @pytest.mark.parametrize(
     "only",
     [
-        operation("write", 1),
-        operation("put", "a"),
-        operation("push", 1),
         operation("txn", [["append", 1, 1]]),
         operation("txn", [["w", 1, 1], ["r", 1]]),
         operation("poll", [["poll"]]),
@@ -199,7 +196,22 @@ def test_a_history_in_which_nothing_could_be_wrong_is_not_valid(only):
     assert "proves nothing" in check(lines_of("json", "0", [only]), status=6).stdout
 
 
-def test_the_saved_history_of_a_run_needs_a_read_too():
+@pytest.mark.parametrize(
+    "only", [operation("write", 1), operation("put", "a"), operation("push", 1)], ids=str
+)
+def test_writes_alone_are_linearizable_unless_a_read_is_required(only):
+    history = lines_of("json", "0", [only])
+    assert "0 reads returned a result" in check(history, status=0).stdout
+    check(history, "--require=reads=1", status=1)
+
+
+def test_an_empty_put_with_an_unknown_outcome_need_not_happen():
+    put = [line_of("json", "1", kind, "put", "") for kind in ("invoke", "info")]
+    history = "\n".join([*put, lines_of("json", "0", [operation("get", None, "x")] * 2)])
+    check(history, "--model=kv", "--initial=x", status=0)
+
+
+def test_the_saved_history_of_a_run_needs_a_read():
     header = {"format": "faultline-history", "version": 1, "guarantees": {}}
     header["objects"] = [{"model": "register"}]
     events = [json.loads(line) | {"time": 1, "object": 0} for line in VALID.splitlines()]
