@@ -207,7 +207,7 @@ def test_writes_alone_are_linearizable_unless_a_read_is_required(only):
 
 def test_an_empty_put_with_an_unknown_outcome_need_not_happen():
     put = [line_of("json", "1", kind, "put", "") for kind in ("invoke", "info")]
-    history = "\n".join([*put, lines_of("json", "0", [operation("get", None, "x")] * 2)])
+    history = "".join([*put, lines_of("json", "0", [operation("get", None, "x")] * 2)])
     check(history, "--model=kv", "--initial=x", status=0)
 
 
