@@ -5,6 +5,7 @@ figure again."""
 
 import collections
 import dataclasses
+import itertools
 import json
 import math
 import re
@@ -320,7 +321,7 @@ def check_figures(report):
 def check_throughput(report):
     (plot,) = (plot for plot in report.diagram["plots"] if plot["title"] == "Throughput")
     rows = plot["rows"]
-    widths = {round(after[0] - before[0], 6) for before, after in zip(rows, rows[1:])}
+    widths = {round(after[0] - before[0], 6) for before, after in itertools.pairwise(rows)}
     assert len(widths) == 1 and plot["unit"].startswith("records a second"), widths
     (width,) = widths
     done = [

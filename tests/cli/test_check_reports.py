@@ -9,6 +9,7 @@ import shutil
 from xml.etree import ElementTree
 
 import pytest
+
 from support.program import CORPUS, faultline
 
 
