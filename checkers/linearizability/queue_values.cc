@@ -204,10 +204,10 @@ Unreturned suspect_unreturned(const QueueValues& found, std::span<const Item> it
 }
 
 Sentence unreturned_text(std::size_t values, Value last, std::size_t takes) {
-  const Sentence gone = values == 1 ? say("{} was never returned", value_text(last))
-                                    : say("{} values that had to be gone, up to {}, were never "
-                                          "returned",
-                                          values, value_text(last));
+  Sentence gone = values == 1 ? say("{} was never returned", value_text(last))
+                              : say("{} values that had to be gone, up to {}, were never "
+                                    "returned",
+                                    values, value_text(last));
   if (takes == 0) return gone;
   if (values <= takes) return gone + ", and the removals with an unknown outcome began too late";
   return gone + say(", and only {} removal{} with an unknown outcome had begun", takes,

@@ -25,9 +25,7 @@ using protocol::ErrorCode;
 class ObservedMember {
  public:
   explicit ObservedMember(const std::vector<std::string>& settings = {})
-      : bare_(scenario_with(settings), 1, world_) {
-    bare_.state.groups.members["copier-0"].node = "copier-0";
-  }
+      : bare_(scenario_with(settings), 1, world_) {}
 
   void sends(ObservedCall call) {
     call.code.reset();
@@ -38,7 +36,11 @@ class ObservedMember {
     sends(call);
     call.code = code;
     bare_.state.observe("copier-0", call);
-    return !std::exchange(bare_.state.unexpected_errors, {}).empty();
+
+    // A variant is reported once, so keep only the client's past for the next call.
+    const ClientErrors errors = std::exchange(bare_.state.errors, {});
+    bare_.state.errors.past_of("copier-0") = errors.pasts().at("copier-0");
+    return !errors.unexpected().empty();
   }
   void succeeds(const ObservedCall& call) { REQUIRE_FALSE(gets(call, ErrorCode::none)); }
   void waits(Duration time) { world_.run_for(time); }
