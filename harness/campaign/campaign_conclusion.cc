@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "checkers/headline.h"
+#include "checkers/impact.h"
 #include "harness/campaign/campaign.h"
 
 namespace faultline::harness {
@@ -69,6 +70,14 @@ std::uint64_t seeds_exempt_by(const std::map<std::uint64_t, SeedReport>& reports
   return static_cast<std::uint64_t>(std::ranges::count_if(reports, [&](const auto& entry) {
     return find_exemption(entry.second.exemptions, kind) != nullptr;
   }));
+}
+
+// Returns whether a loss has violated a rule. Otherwise each loss is a tolerated one.
+bool has_failed_loss(const std::map<std::uint64_t, SeedReport>& reports) {
+  return std::ranges::any_of(reports, [](const auto& entry) {
+    return std::ranges::any_of(entry.second.examples, checkers::is_loss,
+                               &SeedReport::Example::rule);
+  });
 }
 
 }  // namespace
@@ -260,7 +269,8 @@ Campaign::Verdict Campaign::verdict_on_findings(reports::Outcome outcome) const 
         fmt::format("; {} went beyond the fault model, where data may be lost and service may stop",
                     beyond_model);
   const bool has_failure = !rule.empty() || worst_seed() != nullptr;
-  if (!impact().any() || (has_failure && !impact().leads_failure())) {
+  const bool loss_leads = impact().leads_failure() && (rule.empty() || has_failed_loss(reports_));
+  if (!impact().any() || (has_failure && !loss_leads)) {
     const std::string found = found_text(reports_, rule);
     if (impact().any()) metrics += "; " + impact_text(impact());
     return {word, found.empty() ? metrics : found + "; " + metrics};
