@@ -123,7 +123,8 @@ def test_the_report_of_an_earlier_run_is_marked_and_still_replays():
 
 
 def test_a_campaign_is_headed_by_its_rule_and_not_by_a_tolerated_loss():
-    assert "lost (acks=1)" in run(saved(TOLERATED_LOSS), "--seeds=2", "--out=out", status=3).stdout
+    said = run(saved(TOLERATED_LOSS), "--seeds=2", "--out=out", status=3).stdout.partition("\n")[0]
+    assert re.fullmatch(r".*bound-exceeded in 2 of 2 seeds; .* lost \(acks=1\).*", said)
     assert headline() == "bound-exceeded in 2 of 2 seeds"
 
 
@@ -156,9 +157,7 @@ def test_ten_thousand_rows_are_all_there_but_only_the_first_are_laid_out():
     assert len(rows()) == 10_000 and "not listed: 1 failed run" in index()
 
     with Browser() as browser:
-        size = {"width": 640, "height": 900, "deviceScaleFactor": 1, "mobile": False}
-        browser.call("Emulation.setDeviceMetricsOverride", **size)
-        browser.open("out/index.html", scripts=False)
+        browser.open("out/index.html", width=640, scripts=False)
 
         def shown():
             return browser.evaluate(
@@ -169,6 +168,5 @@ def test_ten_thousand_rows_are_all_there_but_only_the_first_are_laid_out():
         assert shown() == 100
         assert browser.evaluate("document.documentElement.scrollWidth") <= 640
         browser.evaluate("[...document.querySelectorAll('details[open] a')].at(-1).focus()")
-        browser.press("Tab")
-        browser.call("Input.dispatchKeyEvent", type="keyDown", key="Enter", text="\r")
+        browser.press("Tab", "Enter")
         assert shown() == 600 and not browser.problems()

@@ -6,7 +6,8 @@ from cli.agreement import Case
 from support.program import CORPUS
 
 VALID, INVALID = CORPUS / "register-cas-valid.edn", CORPUS / "register-cas.edn"
-ONLY_A_WRITE = "{:process 0 :type :invoke :f :write :value 1} {:process 0 :type :ok :f :write}"
+ONLY_A_WRITE = """{:process 0 :type :invoke :f :txn :value [[:append 1 1]]}
+{:process 0 :type :ok :f :txn :value [[:append 1 1]]}"""
 MANIFEST = """{"format": "faultline-corpus", "version": 1,
   "histories": [{"file": "%s", "check": "register", "verdict": "valid"}]}"""
 
