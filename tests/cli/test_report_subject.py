@@ -10,7 +10,7 @@ import pytest
 
 from bench.shrink.known_bugs import all_known_bugs
 from cli.report_reader import Report, confirm
-from support.program import ANY_STATUS, SCENARIOS, faultline
+from support.program import ANY_STATUS, ROOT, SCENARIOS, faultline
 
 PARTITIONS_MAX = 50
 BROKERS_MAX = 12
@@ -177,3 +177,11 @@ def test_shrinking_that_removes_nothing_claims_nothing(folder):
     faultline("shrink", written(text), "--out", "small.toml")
     origin = faultline("run", "small.toml", "--shrink", "--json", status=1).json["why"]["origin"]
     assert "Shrunk" not in origin and "are left" not in origin
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("partitions, is_run_again", [(1, False), (51, True)])
+def test_only_a_small_run_is_watched_before_it_has_failed(partitions, is_run_again):
+    words = ROOT / "examples/lost-writes.toml", f"--set=topic[0].partitions={partitions}"
+    result = faultline("run", *words, "--no-shrink", "--jobs=1", "--json", status=1).json
+    assert ("reproduced" in result) == is_run_again
