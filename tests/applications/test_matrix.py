@@ -151,7 +151,7 @@ class Storms(WithWorker):
                 time.sleep(0.05)
                 search.send_signal(number)
             output, _ = search.communicate()
-        self.assertRegex(output, "Shrunk from seed|Reduced from a storm")
+        self.assertIn("Shrunk from seed", output)
 
     @pytest.mark.ci
     def test_chosen_storms_need_a_run(self):
