@@ -21,11 +21,10 @@ namespace faultline::cli {
 namespace {
 
 // Returns the failure of the displayed seed, after a few seconds of shrinking and explaining. With
-// --shrink, the failure is shrunk as far as possible. With --out, its artifact is written. An empty
-// `rule` leaves the choice to investigate().
+// --shrink, the failure is shrunk as far as possible. With --out, its artifact is written.
 harness::Failure failure_to_show(const RunOptions& options, const RunInput& input,
                                  const harness::SeedReport& report, const RunTotals& totals,
-                                 reports::Conclusion& conclusion, const std::string& rule = {}) {
+                                 reports::Conclusion& conclusion) {
   using enum harness::InvestigateOptions::Shrinking;
   const bool interrupted = totals.interrupted;
   harness::Failure failure = input.failure;
@@ -34,7 +33,6 @@ harness::Failure failure_to_show(const RunOptions& options, const RunInput& inpu
                .seed = report.seed,
                .program = failure.program,
                .settings = failure.settings};
-  if (failure.rule.empty() && report.has_violation()) failure.rule = rule;
   if (!failure.hash.empty()) failure.recorded_hash = report.hash;
   if (!report.divergence.empty()) failure.rule = harness::failure::not_deterministic;
 
@@ -236,10 +234,9 @@ RunFindings findings_of(const RunOptions& options, const RunInput& input, const 
 }
 
 void report_further_seed(const RunOptions& options, const RunInput& input, const RunTotals& totals,
-                         const harness::SeedReport& report, const std::string& rule,
-                         RunFindings& findings, reports::Conclusion& conclusion) {
-  const harness::Failure failure =
-      failure_to_show(options, input, report, totals, conclusion, rule);
+                         const harness::SeedReport& report, RunFindings& findings,
+                         reports::Conclusion& conclusion) {
+  const harness::Failure failure = failure_to_show(options, input, report, totals, conclusion);
   if (!failure.written_to.empty()) findings.folders[report.seed] = failure.written_to;
 }
 

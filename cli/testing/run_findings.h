@@ -32,11 +32,11 @@ struct RunFindings {
 /// Records in `conclusion` whether each file was written.
 RunFindings findings_of(const RunOptions& options, const RunInput& input, const RunTotals& totals,
                         reports::Conclusion& conclusion);
-/// Writes the report of a seed that the terminal does not show, about `rule`, and adds it to
-/// `findings`. Requires: --out is given, and the scenario replays.
+/// Writes the report of a seed that the terminal does not show, and adds it to `findings`.
+/// Requires: --out is given, and the scenario replays.
 void report_further_seed(const RunOptions& options, const RunInput& input, const RunTotals& totals,
-                         const harness::SeedReport& report, const std::string& rule,
-                         RunFindings& findings, reports::Conclusion& conclusion);
+                         const harness::SeedReport& report, RunFindings& findings,
+                         reports::Conclusion& conclusion);
 /// Adds the findings to the JSON of their campaign.
 void add_findings(const RunFindings& findings, nlohmann::ordered_json& json);
 

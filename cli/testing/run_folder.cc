@@ -65,8 +65,7 @@ void save_campaign(const RunOptions& options, const RunInput& input, const RunTo
   const bool replays = can_replay(input.failure.scenario);
   for (reports::FailureGroup& cause : overview.causes) {
     if (replays && report_among(cause, findings).empty() && !interruption.requested()) {
-      const reports::FailedRun& first = cause.runs.front();
-      report_further_seed(options, input, totals, totals.campaign.report(first.seed), first.rule,
+      report_further_seed(options, input, totals, totals.campaign.report(cause.runs.front().seed),
                           findings, conclusion);
     }
     cause.folder = report_among(cause, findings);

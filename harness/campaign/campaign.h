@@ -85,6 +85,7 @@ class Campaign {
   std::vector<reports::Row> service_rows() const;
   std::string time_text(double wall_seconds) const;
   // campaign_causes.cc
+  const SeedReport::Example* main_example(const SeedReport& report) const;
   std::optional<SeedReport::Example> cause_of(const SeedReport& report) const;
   std::vector<reports::FailureGroup> causes(
       const std::function<std::string(const std::string&)>& command) const;

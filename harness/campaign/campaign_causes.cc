@@ -7,11 +7,20 @@
 
 #include "checkers/rules.h"
 #include "harness/campaign/campaign.h"
+#include "harness/why/main_rule.h"
 
 namespace faultline::harness {
 
-// Returns the finding that stands for the seed, or nothing if the seed has passed. The findings of
-// a run are ordered with causes before their consequences.
+// Returns nullptr if the seed has broken no rule.
+const SeedReport::Example* Campaign::main_example(const SeedReport& report) const {
+  if (report.examples.empty()) return nullptr;
+  std::vector<std::string> broken(report.examples.size());
+  std::ranges::transform(report.examples, broken.begin(), &SeedReport::Example::rule);
+  return &*std::ranges::find(report.examples, main_rule(broken, scenario_.expect),
+                             &SeedReport::Example::rule);
+}
+
+// Returns the finding that stands for the seed, or nothing if the seed has passed.
 std::optional<SeedReport::Example> Campaign::cause_of(const SeedReport& report) const {
   if (failure_of(report)) {
     const auto [rule, text] = complaint_about(report);
@@ -24,10 +33,8 @@ std::optional<SeedReport::Example> Campaign::cause_of(const SeedReport& report) 
     return SeedReport::Example{rule, report.unchecked_clients->reason, rule};
   }
 
-  if (report.examples.empty()) return std::nullopt;
-  const auto expected =
-      std::ranges::find(report.examples, scenario_.expect.finding, &SeedReport::Example::rule);
-  return expected != report.examples.end() ? *expected : report.examples.front();
+  const SeedReport::Example* expected = main_example(report);
+  return expected == nullptr ? std::nullopt : std::optional(*expected);
 }
 
 // The cause of the seed that is shown comes first, and the expected failures, which are one cause,

@@ -85,11 +85,10 @@ bool has_failed_loss(const std::map<std::uint64_t, SeedReport>& reports) {
 // Returns the rule and the description of a seed's unexpected failure.
 std::pair<std::string, std::string> Campaign::complaint_about(const SeedReport& report) const {
   if (!report.crash.empty()) return {"crash", "its process was " + report.crash};
-  for (const auto& [rule, text, symptom] : report.examples) {
-    if (report.divergence.empty() && !scenario_.expect.names(rule))
-      return {rule, rule + ": " + text};
-  }
   if (!report.divergence.empty()) return {"not-deterministic", "two runs of the seed differ"};
+  const SeedReport::Example* example = main_example(report);
+  if (example != nullptr && !scenario_.expect.names(example->rule))
+    return {example->rule, example->rule + ": " + example->text};
   return {"failure", std::string(to_string(report.outcome))};
 }
 

@@ -14,6 +14,7 @@
 #include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/why/explainer.h"
+#include "harness/why/main_rule.h"
 #include "reports/finding.h"
 #include "reports/html/summary_outcome.h"
 #include "reports/json_text.h"
@@ -101,22 +102,15 @@ reports::Facts covered_by(const harness::RunResult& result) {
 }  // namespace
 
 checkers::Finding finding_to_report(const Failure& failure, const harness::RunResult& result) {
-  const harness::Expect& expect = failure.scenario.expect;
   const std::vector<checkers::Finding> findings =
       result.findings.empty() ? result.tolerated_losses() : result.findings;
   if (findings.empty()) return {};
 
-  // Prefer the rule under investigation, then unexpected losses, then other unexpected findings,
-  // and finally the expected findings.
-  const auto rank = [&](const checkers::Finding& finding) {
-    if (finding.anomaly ==
-        (failure.explanation.rule.empty() ? failure.rule : failure.explanation.rule))
-      return 0;
-    if (finding.anomaly == expect.finding) return 3;
-    if (std::ranges::count(expect.also, finding.anomaly) > 0) return 4;
-    return checkers::is_loss(finding.anomaly) ? 1 : 2;
-  };
-  return *std::ranges::min_element(findings, {}, rank);
+  std::vector<std::string> broken(findings.size());
+  std::ranges::transform(findings, broken.begin(), &checkers::Finding::anomaly);
+  std::string rule = failure.explanation.rule.empty() ? failure.rule : failure.explanation.rule;
+  if (std::ranges::count(broken, rule) == 0) rule = main_rule(broken, failure.scenario.expect);
+  return *std::ranges::find(findings, rule, &checkers::Finding::anomaly);
 }
 
 reports::Summary summary_of(const Failure& failure, const harness::RunResult& result) {

@@ -9,6 +9,7 @@
 
 #include "base/suggest.h"
 #include "harness/why/explainer.h"
+#include "harness/why/main_rule.h"
 
 namespace faultline::harness {
 namespace {
@@ -50,14 +51,7 @@ Result<std::string> choose_rule(const RunOutcome& outcome, const harness::Expect
                      ? "nothing fails"
                      : "the run tested nothing, and a smaller one would prove less");
   }
-
-  const auto is_expected = [&](const std::string& rule) { return expect.names(rule); };
-  // A smaller run may break an invariant without losing data, so shrinking must preserve the loss.
-  const auto rank = [&](const std::string& rule) {
-    return std::pair(is_expected(rule), !checkers::is_loss(rule));
-  };
-  const std::string& worst = *std::ranges::min_element(rules, {}, rank);
-  return is_expected(worst) && outcome.has(expect.finding) ? expect.finding : worst;
+  return main_rule(rules, expect);
 }
 
 }  // namespace

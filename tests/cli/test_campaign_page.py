@@ -71,8 +71,9 @@ def replayed(command, folder, status=1):
     return seed
 
 
-def first_rule(seed):
-    return seed["findings"][0]["anomaly"]
+def main_rule(seed):
+    rules = [finding["anomaly"] for finding in seed["findings"]]
+    return "lost-write" if "lost-write" in rules else rules[0]
 
 
 def test_each_failed_seed_is_a_row_that_replays_and_links_a_report_of_its_cause():
@@ -83,14 +84,23 @@ def test_each_failed_seed_is_a_row_that_replays_and_links_a_report_of_its_cause(
 
     table = {int(seed): rest for seed, *rest in rows("moved")}
     assert {seed: row[0] for seed, row in table.items()} == {
-        seed["seed"]: first_rule(seed) for seed in seeds
+        seed["seed"]: main_rule(seed) for seed in seeds
     }
     links = {rule: link for rule, _, link in table.values()}
     assert len(set(links.values())) == len(links) == index("moved").count("<article") > 1
     assert "<b>." not in index("moved") and " in 5 of 5 seeds" in headline("moved")
     for report in faultline("report", "moved", "--format=json").json:
-        assert table[report["seed"]][0] == report["findings"][0]["anomaly"]
+        assert table[report["seed"]][0] == report["anomaly"]
     assert replayed(table[3][1], "moved")["hash"] == seeds[2]["hash"]
+
+
+def test_a_seed_with_several_rules_has_the_same_one_in_the_terminal_the_index_and_its_report():
+    result = run(saved(FIXED), "--bug=kip-101", "--seeds=1..2", "--out=out", "--json").json
+    seed, rule, _, link = rows()[0]
+    report = json.loads(pathlib.Path("out", link).with_name("report.json").read_text())
+    assert (report["seed"], report["anomaly"]) == (int(seed), rule)
+    assert rule == "lost-write" != report["findings"][0]["anomaly"]
+    assert result["why"]["rule"] == rule
 
 
 def test_files_of_one_name_have_their_own_rows_and_reports():
@@ -100,7 +110,7 @@ def test_files_of_one_name_have_their_own_rows_and_reports():
     run(".", "--out=out")
     (_, one, _, first), (_, other, command, second) = rows()
     assert one != other and first != second and one in headline()
-    assert first_rule(replayed(command, "out", status=3)) == other
+    assert main_rule(replayed(command, "out", status=3)) == other
 
 
 def test_the_report_of_an_earlier_run_is_marked_and_still_replays():
@@ -136,7 +146,7 @@ def test_a_hunt_lists_each_failed_run_under_its_rule_until_a_later_hunt_passes()
     assert headline() == "1 finding in 2 runs: bound-exceeded"
     _, (seed, rule, command, link) = rows()
     again = replayed(command, "out", status=3)
-    assert (again["seed"], first_rule(again)) == (int(seed), rule)
+    assert (again["seed"], main_rule(again)) == (int(seed), rule)
 
     saved(FIXED)
     faultline(*words, "--out=out")
