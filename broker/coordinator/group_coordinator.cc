@@ -12,7 +12,6 @@ namespace faultline::coordinator {
 namespace {
 
 constexpr TracePoint group_rebalanced{"group.rebalanced", TraceLevel::info};
-constexpr TracePoint group_member_expelled{"group.member_expelled", TraceLevel::info};
 constexpr TracePoint group_migrated{"group.migrated", TraceLevel::info};
 constexpr TracePoint group_too_large{"group.too_large", TraceLevel::warning};
 constexpr TracePoint stray_offsets{"group.stray_offsets", TraceLevel::warning};
@@ -25,9 +24,10 @@ void trace_note(const CoordinatorHost& host, const group::Note& note) {
           group_rebalanced,
           {{"group", note.group_id}, {"generation", note.number}, {"assignor", note.text}});
     case group::Note::expelled:
-      return trace.emit(
-          group_member_expelled,
-          {{"group", note.group_id}, {"generation", note.number}, {"member", note.text}});
+      return trace.emit(trace_member_expelled, {{"group", note.group_id},
+                                                {"generation", note.number},
+                                                {"member", note.text},
+                                                {"client", note.client_id}});
     case group::Note::migrated:
       return trace.emit(group_migrated,
                         {{"group", note.group_id}, {"generation", note.number}, {"to", note.text}});

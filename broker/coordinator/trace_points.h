@@ -5,6 +5,8 @@
 
 namespace faultline::coordinator {
 
+/// A member has missed a deadline. `client` is its client id.
+inline constexpr TracePoint trace_member_expelled{"group.member_expelled", TraceLevel::info};
 /// The offsets of a group for one topic have passed offsets.retention.minutes.
 inline constexpr TracePoint trace_offsets_expired{"group.offsets_expired", TraceLevel::info};
 /// A group without members and offsets was removed, so its generations begin again.

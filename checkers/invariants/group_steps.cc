@@ -7,6 +7,15 @@
 #include "checkers/invariants/partition_finding.h"
 
 namespace faultline::checkers {
+namespace {
+
+// Says which members the last finding is about.
+void name_members(std::vector<Finding>& findings, std::initializer_list<std::string_view> ids) {
+  for (const std::string_view id : ids)
+    findings.back().also_about.emplace_back("client", std::string(id));
+}
+
+}  // namespace
 
 std::vector<Finding> check_offset_expiry(const std::string& group, const std::string& topic,
                                          const std::set<std::string>& subscribed) {
@@ -36,7 +45,8 @@ std::vector<Finding> GroupWatch::observe(GroupStep step) {
   epoch_ = step.epoch;
   for (auto& [id, member] : step.members) update(step, id, std::move(member), findings);
   has_begun_ = true;
-  for (Finding& finding : findings) finding.also_about = {{"group", group_}};
+  for (Finding& finding : findings)
+    finding.also_about.insert(finding.also_about.begin(), {"group", group_});
 
   return findings;
 }
@@ -67,6 +77,7 @@ void GroupWatch::check_sender(const GroupStep& step, std::vector<Finding>& findi
       {}, "group {} accepts {} with epoch {} from '{}', which {}", group_,
       commits ? "offsets" : "a heartbeat", step.sender_epoch, std::string(step.sender),
       known == members_.end() ? "is no member" : say("has epoch {}", known->second.member.epoch));
+  name_members(findings, {step.sender});
 }
 
 void GroupWatch::check_owners(const GroupStep& step, std::vector<Finding>& findings) const {
@@ -75,9 +86,10 @@ void GroupWatch::check_owners(const GroupStep& step, std::vector<Finding>& findi
     for (const auto& [partition, epoch] : member.partitions) {
       const auto [owner, is_first] = owners.try_emplace(partition, id);
       if (is_first) continue;
-      return add(findings, anomaly::partition_granted_twice, {},
-                 "in group {}, both {} and {} hold partition {} of the same topic", group_,
-                 std::string(owner->second), std::string(id), partition.partition);
+      add(findings, anomaly::partition_granted_twice, {},
+          "in group {}, both {} and {} hold partition {} of the same topic", group_,
+          std::string(owner->second), std::string(id), partition.partition);
+      return name_members(findings, {owner->second, id});
     }
   }
 }
@@ -95,6 +107,7 @@ void GroupWatch::remove_missing(const GroupStep& step, std::vector<Finding>& fin
     if (step.kind == GroupStep::Kind::timer && step.now < due) {
       add(findings, {anomaly::expired_early, "member"}, {},
           "group {} expels {}, which has {} ms left", group_, id, (due - step.now) / 1ms);
+      name_members(findings, {id});
     }
     return true;
   });
@@ -128,6 +141,7 @@ void GroupWatch::update(const GroupStep& step, std::string_view id, GroupMember 
         "the session of {} in group {} ends in {} ms, and the coordinator has set no timer for "
         "that",
         std::string(id), group_, (known.expires_by - step.now) / 1ms);
+    name_members(findings, {id});
   }
   known.member = std::move(member);
 }

@@ -43,7 +43,9 @@ std::string timelines_of(const RunResult& result, std::span<const RunEvent> even
   const std::vector<RunEvent> logged = events_between(events, Weight::detail, Weight::detail);
   std::string text;
   std::set<std::string> kinds;
-  for (const checkers::Finding& finding : result.findings) {
+  std::vector<checkers::Finding> findings = result.findings;
+  std::ranges::move(result.tolerated_losses(), std::back_inserter(findings));
+  for (const checkers::Finding& finding : findings) {
     if (kinds.size() == max_timelines || !kinds.insert(finding.anomaly).second) continue;
     text += fmt::format("{}{}:\n", text.empty() ? "" : "\n", finding.anomaly);
     text += reports::timeline_text(result.history, finding, logged);

@@ -166,6 +166,7 @@ class ChainMaker {
     for (const RunEvent& event : events) {
       if (event.weight == Weight::detail || event.at < Time{} || event.at > violation_.at) continue;
       if (is_in_witness(event)) continue;
+      if (event.role == Role::change && is_about_other_client(event, violation_.subjects)) continue;
       const bool on_trail = is_on_trail(event);
       if (!on_trail && !is_of_interest(event)) continue;
       if (!on_trail && event.at > violation_.complete_at.value_or(no_deadline) && !is_needed(event))
@@ -272,9 +273,6 @@ class ChainMaker {
         message.role == Role::late_request ? link.at - message.at : message.at - link.at;
     if (link.node != message.node || gap < Duration{} || gap > handling_time) return false;
     if (message.role == Role::late_request && gap <= immediately) return true;
-    const auto is_client = [](const Subject& subject) {
-      return subject.overlaps(client_subject({}));
-    };
     return std::ranges::all_of(message.subjects, is_client) ||
            std::ranges::any_of(message.subjects,
                                [&](const Subject& subject) { return link.is_about(subject); });

@@ -14,6 +14,15 @@ std::string abridged(const std::string& text) {
 
 }  // namespace
 
+bool is_client(const Subject& subject) { return subject.overlaps(client_subject({})); }
+
+bool is_about_other_client(const RunEvent& event, std::span<const Subject> subjects) {
+  return std::ranges::any_of(event.subjects, is_client) &&
+         std::ranges::any_of(subjects, is_client) &&
+         std::ranges::none_of(
+             subjects, [&](const Subject& one) { return is_client(one) && event.is_about(one); });
+}
+
 Violation plain_violation(const checkers::Finding& finding, const checkers::Names& names,
                           std::vector<Time> witness_times, Time end) {
   std::vector<Time> times = witness_times;

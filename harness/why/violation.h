@@ -33,6 +33,10 @@ struct WitnessSpan {
 /// this subject in addition to the subjects of its content.
 inline Subject client_subject(std::string node) { return {"client", std::move(node)}; }
 
+bool is_client(const Subject& subject);
+/// Returns whether both `event` and `subjects` name clients, and have none in common.
+bool is_about_other_client(const RunEvent& event, std::span<const Subject> subjects);
+
 inline Subject file_subject(std::string path) { return {"file", std::move(path)}; }
 
 /// An event that has lost acknowledged records, or has made that inevitable.

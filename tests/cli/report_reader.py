@@ -185,6 +185,8 @@ def is_step_in_the_files(report, step):
         )
     if step["id"].startswith("operation."):
         return step["node"] in dict(report.header.get("clients", [])).values() or not report.is_log
+    if step["id"] == "records.left_out":
+        return True  # See check_losses().
     if step["id"] in [finding["anomaly"] for finding in report.summary["findings"]]:
         return True
 
@@ -228,6 +230,71 @@ def check_chain(report):
         ]
         for step in steps:
             assert step["kind"] != "fault" or step["at_ns"] // 1000 <= max(losses), step
+
+
+def check_members(report):
+    """The chain has the expulsion of the members that the finding names, and no other's id."""
+    group, sentence = report.diagram["about"]["group"], report.summary["sentence"]
+    pattern = rf"expelled (\S+) from group {re.escape(group)}(?: \(client (\S+)\))?$"
+    clients = set(dict(report.header.get("clients", [])).values())
+
+    def names_in(text):
+        """The id of the expelled member, and its client."""
+        if not (told := re.search(pattern, text)):
+            return set()
+        return {told[1], told[2] or next(it for it in clients if told[1].startswith(it + "-"))}
+
+    # Each mention of an operation is followed by its client in parentheses.
+    words = set(re.findall(r"[\w.-]+", re.sub(r"(op \d+) \(\S+\)", r"\1", sentence)))
+    expelled = [names for event in report.events if (names := names_in(event.text))]
+    named = words & clients.union(*expelled)
+    others = set().union(*(names - clients for names in expelled if not names & named))
+    for step in report.chain[:-1] if named else ():
+        assert not any(member in step["text"] for member in others), step
+
+    shown = [names_in(step["text"]) for step in report.chain]
+    end = report.chain[-1]["at_ns"] // 1000
+    for name in named:
+        times = [it.us for it in report.events if name in names_in(it.text) and it.us < end]
+        has_returned = times and any(
+            (it.client, it.invoke["f"]) == (name, "rebalance")
+            and times[-1] <= it.end.get("time", 0) // 1000 <= end
+            for it in report.operations.values()
+        )
+        assert not times or has_returned or any(name in names for names in shown), name
+
+
+def check_losses(report):
+    """The chain of a loss stays in one partition, and counts the lost records that it lacks."""
+    partition, summary = report.diagram["about"]["name"], report.summary
+    steps = [step for step in report.chain if step.get("records_lost")]
+    for step in steps:
+        assert step["subject"] == partition and partition in step["text"].replace(",", "").split()
+    if summary["anomaly"] not in LOSS_RULES or re.search("compact|retention", summary["scenario"]):
+        return
+
+    told = " ".join(step["text"] for step in report.chain[:-1])
+    elsewhere = re.search(r"leaves out (\d+) lost records? of (\d+) other partition", told)
+    records, partitions = map(int, elsewhere.groups()) if elsewhere else (0, 0)
+    lost = report.lost(LOSS_RULES[summary["anomaly"]])
+    read = {(p, value) for it in report.operations.values() for p, _, value in it.polled}
+    most = [p for p, _, _ in lost if p != partition]
+    least = [p for p, _, value in lost if p != partition and (p, value) not in read]
+    assert len(least) <= records <= len(most) and len(set(least)) <= partitions <= len(set(most))
+
+    # A lost record's step is the first removal of its offset. Each such step is shown or counted.
+    further = re.search(r"(\d+) lost records? of \d+ further step", told)
+    removed = [
+        offset
+        for p, offset, value in lost
+        if p == partition and (p, value) not in read
+        if any(
+            first is not None and first <= offset < first + count
+            for _, _, first, count in report.removals(partition)
+        )
+    ]
+    counted = sum(step["records_lost"] for step in steps) + (int(further[1]) if further else 0)
+    assert len(removed) <= counted <= len(lost) - len(most)
 
 
 def check_panels(report):
@@ -359,7 +426,7 @@ def check_omissions(report):
     assert len(missing) <= (int(said[1]) if said else 0)
 
 
-CHECKS_OF_CHAINS = (check_chain, check_subject, check_omissions)
+CHECKS_OF_CHAINS = (check_chain, check_subject, check_members, check_losses, check_omissions)
 CHECKS_OF_LOGS = (check_headline, check_panels, check_player, check_figures, check_throughput)
 
 

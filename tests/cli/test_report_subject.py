@@ -1,5 +1,6 @@
 """A report has one subject, and the files beside it confirm every name and number of it."""
 
+import collections
 import os
 import pathlib
 import random
@@ -98,8 +99,43 @@ def test_the_files_confirm_the_report_of_each_bug_of_zookeeper(file, folder):
 def test_the_panel_is_that_of_the_lost_record_although_another_partition_has_lost_more(folder):
     text = LOSS.format(brokers=3, partitions=6, cut=4, load='every = ["20ms", "50ms"]')
     report = confirm(report_of(written(text), 2))
-    largest = max(report.chain, key=lambda step: step.get("records_lost", 0))
-    assert largest["subject"] != report.diagram["about"]["name"]
+    lost = collections.Counter(partition for partition, _, _ in report.lost(1))
+    assert lost[report.diagram["about"]["name"]] < max(lost.values())
+    assert f"{len(lost) - 1} other partition" in report.chain[-2]["text"]
+
+
+def test_the_chain_counts_the_further_losses_of_its_own_partition(folder):
+    text = LOSS.format(brokers=3, partitions=1, cut=0, load='every = "100ms"')
+    first = text[text.index("[[fault]]") :]
+    text += "".join(first.replace("500ms", f"{at}s") for at in (6, 12, 18))
+    report = confirm(report_of(written(text), 1, "--set=duration=22s"))
+    assert re.search(r"lost records of \d further step", report.chain[-2]["text"])
+
+
+TWO_ZOMBIES = """bug = ["commit-of-old-generation"]
+duration = "6s"
+cluster = { brokers = 3, config = { "min.insync.replicas" = 2 } }
+topic = [{ name = "com.example.payments.settlement.v2", partitions = 4 }]
+producer = [{ name = "writer", every = ["20ms", "100ms"] }]
+group = [{ name = "payments-settlement-service", count = 2, work = ["50ms", "200ms"] }]
+chaos.from = "1s"
+chaos.pause = { node = "member of payments-settlement-service", every = "2s", for = ["2s", "3s"] }
+expect = { finding = "zombie-commit", also = ["stale-request-accepted"] }
+"""
+
+
+def test_the_chain_has_the_expulsion_of_its_own_member_only(folder):
+    report = confirm(report_of(written(TWO_ZOMBIES), 2))
+    expelled = {it.text.split()[2] for it in report.events if ": expelled " in it.text}
+    assert len(expelled) > 1 and any(" expelled " in step["text"] for step in report.chain)
+
+
+def test_a_tolerated_loss_has_a_timeline(folder):
+    out = report_of(written(LOSS.format(brokers=3, partitions=1, cut=0, load='every = "50ms"')))
+    send = re.search(r"op \d+", Report(out).summary["sentence"])[0]
+    assert re.search(
+        rf"(?s)lost-acks-1:.*! partition of .*> {send}\b", (out / "timeline.txt").read_text()
+    )
 
 
 @pytest.mark.ci

@@ -73,7 +73,7 @@ void ClassicGroup::tick(GroupContext& context) {
   for (auto at = members_.begin(); at != members_.end();) {
     ClassicMember& member = (at++)->second;
     if (context.due(member.expires) || (sync_is_over && !member.synced)) {
-      context.note(Note::expelled, generation_, member.id);
+      context.note(Note::expelled, generation_, member.id, member.client_id);
       remove(context, member);
     }
   }

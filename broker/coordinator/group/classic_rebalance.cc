@@ -154,8 +154,9 @@ void ClassicGroup::advance(GroupContext& context) {
     // A static member stays in the group until its session expires.
     for (auto at = members_.begin(); at != members_.end();) {
       ClassicMember& member = (at++)->second;
-      if (member.joining == no_request && !member.instance_id)
-        context.note(Note::expelled, generation_, take(member).id);
+      if (member.joining != no_request || member.instance_id) continue;
+      context.note(Note::expelled, generation_, member.id, member.client_id);
+      take(member);
     }
     if (joined_count_ > 0 || members_.empty()) return complete_join(context);
     constexpr std::int32_t wait_ms_min = 1000;

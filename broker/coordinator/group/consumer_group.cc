@@ -223,7 +223,7 @@ void ConsumerGroup::tick(GroupContext& context) {
   for (auto at = members_.begin(); at != members_.end();) {
     ConsumerMember& member = (at++)->second;
     if (!context.due(std::min(member.expires, member.must_act_by))) continue;
-    context.note(Note::expelled, member.holding.epoch, member.id);
+    context.note(Note::expelled, member.holding.epoch, member.id, member.profile.client_id);
     remove(context, member);
   }
 }

@@ -14,10 +14,12 @@ void GroupContext::erase(RecordType type, const std::string& name) {
   step.write(encode({{group_id, type, name}, std::nullopt}));
 }
 
-void GroupContext::note(Note::Kind kind, std::int64_t number, std::string_view text) {
+void GroupContext::note(Note::Kind kind, std::int64_t number, std::string_view text,
+                        std::string_view client_id) {
   constexpr std::size_t shown_bytes = 256;
-  notes.push_back(
-      {kind, group_id.substr(0, shown_bytes), number, std::string(text.substr(0, shown_bytes))});
+  notes.push_back({kind, group_id.substr(0, shown_bytes), number,
+                   std::string(text.substr(0, shown_bytes)),
+                   std::string(client_id.substr(0, shown_bytes))});
 }
 
 Time GroupContext::timer(std::int64_t ms) {

@@ -63,6 +63,7 @@ struct Note {
   std::string group_id;
   std::int64_t number = 0;
   std::string text;
+  std::string client_id{};  // That of an expelled member.
 };
 
 class PromisedIds;
@@ -81,7 +82,8 @@ struct GroupContext {
 
   void write(RecordType type, const std::string& name, Value value);
   void erase(RecordType type, const std::string& name = {});
-  void note(Note::Kind kind, std::int64_t number, std::string_view text = {});
+  void note(Note::Kind kind, std::int64_t number, std::string_view text = {},
+            std::string_view client_id = {});
 
   /// Schedules a tick of the group in `ms` milliseconds, and returns the time of that tick.
   Time timer(std::int64_t ms);

@@ -203,7 +203,7 @@ void ShareGroup::tick(GroupContext& context) {
     const auto at = next++;
     if (!context.due(at->second.expires)) continue;
     reachable(probes::share_member_expired);
-    context.note(Note::expelled, at->second.epoch, at->first);
+    context.note(Note::expelled, at->second.epoch, at->first, at->second.profile.client_id);
     remove(context, at);
   }
 }

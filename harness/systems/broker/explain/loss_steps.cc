@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/stable_sort.h"
+#include "harness/faults/words.h"
 #include "harness/systems/broker/explain/partition_events.h"
 #include "reports/explanation_text.h"
 
@@ -102,19 +103,49 @@ std::vector<LossStep> lost_series(const RunResult& result, checkers::Acks acks,
   return steps;
 }
 
+std::string lost_records_text(std::uint64_t count) {
+  return counted(static_cast<std::int64_t>(count), "lost record");
+}
+
+std::string left_out_text(const RunResult& result, checkers::Acks acks, const Subject& partition,
+                          std::span<const LossStep> further) {
+  std::uint64_t elsewhere = 0;
+  std::set<std::string> others;
+  for (const checkers::LostRecord& lost : lost_with(result, acks)) {
+    const Subject own = result.history.subject(result.history.records[lost.record].partition);
+    if (own.overlaps(partition)) continue;
+    ++elsewhere;
+    others.insert(own.plain_name());
+  }
+  std::uint64_t in_further = 0;
+  for (const LossStep& step : further) in_further += step.records;
+
+  std::vector<std::string> parts;
+  if (elsewhere > 0)
+    parts.push_back(lost_records_text(elsewhere) + " of " +
+                    counted(std::ssize(others), "other partition"));
+  if (in_further > 0)
+    parts.push_back(lost_records_text(in_further) + " of " +
+                    counted(std::ssize(further), "further step"));
+  return fmt::to_string(fmt::join(parts, " and "));
+}
+
 }  // namespace
 
-std::vector<LossStep> loss_steps(const RunResult& result, std::span<const RunEvent> events,
-                                 checkers::Acks acks, const reports::ReportSubject& subject) {
+ShownLosses loss_steps(const RunResult& result, std::span<const RunEvent> events,
+                       checkers::Acks acks, const reports::ReportSubject& subject) {
   const checkers::LostRecord* const record = lost_subject(result, subject);
   std::vector<LossStep> steps = result.sampled.real
                                     ? lost_series(result, acks, record)
                                     : lossy_truncations(result, events, acks, record);
+  std::erase_if(steps, [&](const LossStep& step) { return !step.event.is_about(subject.of); });
   stable_sort_by(steps, [](const LossStep& step) {
     return std::pair(!step.has_subject, UINT64_MAX - step.records);
   });
-  steps.resize(std::min(steps.size(), loss_steps_max));
-  return steps;
+  const std::size_t shown = std::min(steps.size(), loss_steps_max);
+  std::string left_out = left_out_text(result, acks, subject.of, std::span(steps).subspan(shown));
+  steps.resize(shown);
+  return {std::move(steps), std::move(left_out)};
 }
 
 const RunEvent* election_without(std::span<const RunEvent> events,

@@ -13,6 +13,7 @@
 #include "broker/replica/trace_points.h"
 #include "harness/faults/words.h"
 #include "harness/systems/broker/explain/server_log.h"
+#include "harness/why/violation.h"
 
 namespace faultline::harness {
 namespace {
@@ -160,6 +161,15 @@ std::string text_field(const sim::TraceEvent& traced,
   return found == traced.fields.end() ? std::string() : std::string(found->text);
 }
 
+// The text names the client, unless the member's id begins with it, as most classic ones do.
+void add_member(RunEvent& event, const sim::TraceEvent& traced) {
+  const std::string member = text_field(traced, {"member"});
+  const std::string client = text_field(traced, {"client"});
+  event.subjects.push_back(client_subject(member));
+  if (!client.empty()) event.subjects.push_back(client_subject(client));
+  if (!member.starts_with(client)) event.text += " (client " + client + ")";
+}
+
 /// Converts a trace event by using `phrases`. Unlisted trace points get a generic text if they are
 /// warnings, errors or coordinator events, and are otherwise dropped.
 std::optional<RunEvent> named_event(const sim::TraceEvent& traced) {
@@ -193,6 +203,7 @@ std::optional<RunEvent> named_event(const sim::TraceEvent& traced) {
   } else if (!subject.empty()) {
     event.subjects = about::log_of(subject);
   }
+  if (traced.point == &coordinator::trace_member_expelled) add_member(event, traced);
   return event;
 }
 

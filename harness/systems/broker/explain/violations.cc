@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <set>
 #include <string>
 
@@ -186,6 +187,43 @@ void add_id_expiries(Violation& violation, const checkers::Finding& finding,
     violation.witness.emplace_back(*expiry).weight = Weight::alarming;
 }
 
+// Returns whether `client` has got an assignment after `from` and before `until`.
+bool was_assigned(const checkers::LogHistory& history, const Subject& client, Time from,
+                  Time until) {
+  return std::ranges::any_of(history.operations, [&](const LogOperation& operation) {
+    return operation.kind == OperationKind::rebalance && operation.record_count > 0 &&
+           from < operation.completed && operation.completed < until &&
+           history.names.process(operation.process) == client.name;
+  });
+}
+
+// Makes the chain follow the members that the finding names. The history knows a member by its
+// client, and the coordinator by its member id. An expulsion has both names.
+void follow_members(Violation& violation, const checkers::Finding& finding, const Subject& group,
+                    const checkers::LogHistory& history, std::span<const RunEvent> events) {
+  for (const checkers::Part& part : finding.sentence.parts()) {
+    if (const auto* named = std::get_if<checkers::part::Process>(&part))
+      violation.subjects.push_back(client_subject(history.names.process(named->process)));
+  }
+
+  std::map<Subject, const RunEvent*> last_expulsions;
+  for (const RunEvent& event : events) {
+    if (event.kind != coordinator::trace_member_expelled.name || !event.is_about(group)) continue;
+    for (const Subject& subject : violation.subjects) {
+      if (is_client(subject) && event.is_about(subject) && event.at <= violation.at)
+        last_expulsions[subject] = &event;
+    }
+    const bool is_of_root = violation.root && is_about_other_client(event, violation.subjects) &&
+                            violation.root->is_about(client_subject({})) &&
+                            !is_about_other_client(event, violation.root->subjects);
+    if (is_of_root) violation.root.reset();
+  }
+  for (const auto& [member, expulsion] : last_expulsions) {
+    if (!was_assigned(history, member, expulsion->at, violation.at))
+      violation.witness.push_back(*expulsion);
+  }
+}
+
 // Adds the time spans of the witness's operations to `violation`. Returns whether any of them is a
 // transaction.
 bool add_spans(Violation& violation, const checkers::Finding& finding,
@@ -248,8 +286,8 @@ reports::ReportSubject subject_of_finding(const checkers::Finding& finding,
   return subject;
 }
 
-// The chain of a loss ends in a total, so it has the steps that have lost most. What happens after
-// the last of them has caused none.
+// The chain of a loss follows the subject's partition, but ends in the total of the run. So the
+// step before that says what it leaves out. What happens after the last loss is no cause.
 void add_losses(Violation& violation, const checkers::Finding& finding, const RunResult& result,
                 std::span<const RunEvent> events) {
   const checkers::Acks acks = reports::acks_of_loss(finding.anomaly);
@@ -257,7 +295,8 @@ void add_losses(Violation& violation, const checkers::Finding& finding, const Ru
       reports::acks_of_loss(violation.root->kind) != acks)
     violation.root.reset();
 
-  violation.losses = loss_steps(result, events, acks, violation.subject);
+  ShownLosses shown = loss_steps(result, events, acks, violation.subject);
+  violation.losses = std::move(shown.steps);
   violation.complete_at = gone_at(result, events, violation.subject);
   if (violation.complete_at) {
     if (const RunEvent* election =
@@ -269,6 +308,11 @@ void add_losses(Violation& violation, const checkers::Finding& finding, const Ru
     if (violation.complete_at)
       violation.complete_at = std::max(*violation.complete_at, step.event.at);
   }
+  if (shown.left_out.empty()) return;
+  violation.losses.push_back({{.kind = "records.left_out",
+                               .text = "this chain leaves out " + shown.left_out,
+                               .weight = Weight::alarming,
+                               .at = violation.at}});
 }
 
 // A file matters if its log does. A file outside the folders of partitions is the quorum's.
@@ -349,6 +393,7 @@ void KafkaExplainer::focus_chain(Violation& violation, const checkers::Finding& 
   add_holds(violation, finding, result.history);
   add_expiry(violation, finding, events);
   add_id_expiries(violation, finding, result.history, events);
+  if (group) follow_members(violation, finding, *group, result.history, events);
 
   const auto want = [&](bool wanted, const Subject& subject, Weight least = Weight::routine) {
     if (wanted) violation.interests.push_back({subject, least});
