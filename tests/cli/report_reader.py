@@ -244,10 +244,13 @@ def check_members(report):
             return set()
         return {told[1], told[2] or next(it for it in clients if told[1].startswith(it + "-"))}
 
-    # Each mention of an operation is followed by its client in parentheses.
-    words = set(re.findall(r"[\w.-]+", re.sub(r"(op \d+) \(\S+\)", r"\1", sentence)))
+    # A sentence names its members outright, or else only in parentheses after their operations.
+    words = set(re.findall(r"[\w.#-]+", re.sub(r"(op \d+) \(\S+\)", r"\1", sentence)))
+    actors = set(re.findall(r"op \d+ \((\S+)\)", sentence))
+    members = {it.client for it in report.operations.values() if it.invoke["f"] == "rebalance"}
     expelled = [names for event in report.events if (names := names_in(event.text))]
-    named = words & clients.union(*expelled)
+    named = words & clients.union(*expelled) or actors & members
+    named |= {step["node"] for step in report.chain if step["id"] == "operation.hold"}
     others = set().union(*(names - clients for names in expelled if not names & named))
     for step in report.chain[:-1] if named else ():
         assert not any(member in step["text"] for member in others), step

@@ -100,7 +100,7 @@ def test_a_seed_with_several_rules_has_the_same_one_in_the_terminal_the_index_an
     report = json.loads(pathlib.Path("out", link).with_name("report.json").read_text())
     assert (report["seed"], report["anomaly"]) == (int(seed), rule)
     assert rule == "lost-write" != report["findings"][0]["anomaly"]
-    assert result["why"]["rule"] == rule
+    assert result["why"]["explanation"]["rule"] == rule
 
 
 def test_files_of_one_name_have_their_own_rows_and_reports():

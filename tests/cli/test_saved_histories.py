@@ -170,11 +170,11 @@ def test_a_printed_chain_keeps_the_step_that_has_lost_most(world, folder):
     (folder / "s.toml").write_text("""
 duration = "8s"
 cluster.brokers = 3
-topic = [{ name = "t", partitions = 2 }]
+topic = [{ name = "t" }]
 producer = [{ name = "p", count = 2, acks = "1" }]
 fault = [
   { at = "500ms", kind = "kill", node = "leader of t-0", restart_after = "100ms" },
-  { at = "3s", kind = "partition", groups = [["leader of t-1", "p-0"], ["brokers"]], for = "3s" },
+  { at = "3s", kind = "partition", groups = [["leader of t-0", "p-0"], ["brokers"]], for = "3s" },
   { at = "7s", kind = "delay", node = "active controller", latency = "100ms", for = "forever" },
 ]""")
     ran = faultline("run", "s.toml", "--json", "--out", "out", *world)

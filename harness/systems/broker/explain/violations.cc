@@ -138,13 +138,14 @@ std::vector<RunEvent> witness_events(const checkers::Finding& finding,
   return events;
 }
 
-// Adds the earlier holds of the record that a finding of a share group is about.
+// Adds the earlier holds of the record that a finding of a share group is about, and their members.
 void add_holds(Violation& violation, const checkers::Finding& finding,
                const checkers::LogHistory& history) {
   const std::optional<reports::RecordLife> life = reports::record_life(finding, history);
   if (!life) return;
   for (const reports::LifeStep& step : life->steps) {
     if (step.ending.empty() || step.is_offending) continue;
+    violation.subjects.push_back(client_subject(step.who));
     violation.witness.push_back(
         {.kind = "operation.hold",
          .node = step.who,
@@ -197,14 +198,28 @@ bool was_assigned(const checkers::LogHistory& history, const Subject& client, Ti
   });
 }
 
+// Returns the clients that the finding names, or else the members that did its operations.
+std::vector<Subject> members_of(const checkers::Finding& finding, const Subject& group,
+                                const checkers::LogHistory& history) {
+  std::vector<Subject> members;
+  for (const checkers::Part& part : finding.sentence.parts()) {
+    if (const auto* named = std::get_if<checkers::part::Process>(&part))
+      members.push_back(client_subject(history.names.process(named->process)));
+  }
+  if (!members.empty()) return members;
+  for (const std::uint32_t index : finding.witness) {
+    const LogOperation& operation = history.operations[index];
+    if (history.groups[history.details_of(operation).group] == group.name)
+      members.push_back(client_subject(history.names.process(operation.process)));
+  }
+  return members;
+}
+
 // Makes the chain follow the members that the finding names. The history knows a member by its
 // client, and the coordinator by its member id. An expulsion has both names.
 void follow_members(Violation& violation, const checkers::Finding& finding, const Subject& group,
                     const checkers::LogHistory& history, std::span<const RunEvent> events) {
-  for (const checkers::Part& part : finding.sentence.parts()) {
-    if (const auto* named = std::get_if<checkers::part::Process>(&part))
-      violation.subjects.push_back(client_subject(history.names.process(named->process)));
-  }
+  violation.subjects.append_range(members_of(finding, group, history));
 
   std::map<Subject, const RunEvent*> last_expulsions;
   for (const RunEvent& event : events) {
@@ -220,7 +235,7 @@ void follow_members(Violation& violation, const checkers::Finding& finding, cons
   }
   for (const auto& [member, expulsion] : last_expulsions) {
     if (!was_assigned(history, member, expulsion->at, violation.at))
-      violation.witness.push_back(*expulsion);
+      violation.witness.emplace_back(*expulsion).weight = Weight::alarming;
   }
 }
 
