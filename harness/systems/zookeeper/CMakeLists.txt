@@ -1,4 +1,5 @@
 faultline_component(zookeeper_system
+  SUBFOLDERS . workloads
   COLD system.cc spec.cc explainer.cc decoder.cc script_player.cc program_servers.cc
     external_ensemble.cc real_ensemble.cc
   WARM

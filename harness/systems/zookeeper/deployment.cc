@@ -5,10 +5,9 @@
 #include <algorithm>
 
 #include "checkers/coordination/rules.h"
-#include "harness/run/client_pause.h"
 #include "harness/systems/zookeeper/liveness.h"
 #include "harness/systems/zookeeper/server_host.h"
-#include "harness/systems/zookeeper/workloads.h"
+#include "harness/systems/zookeeper/workloads/workloads.h"
 #include "zookeeper/server/membership.h"
 
 namespace faultline::harness::zk {
@@ -25,7 +24,7 @@ class EnsembleDeployment final : public Deployment {
                           erasures_);
     for (const ClientSpec& client : state_.spec.clients)
       run.add_node(client.name, [this, &client](Env& env) {
-        if (!are_clients_dead_) run_workload(env, state_, client);
+        if (!are_clients_dead_) workloads_.run(env, client);
       });
     run.world.set_damage_filter(
         [this](sim::NodeId node, std::string_view path, sim::FaultKind kind) {
@@ -47,13 +46,8 @@ class EnsembleDeployment final : public Deployment {
   void settle() override {
     if (state_.run.is_beyond_fault_model()) return histories_.settle();
     const Time healed = state_.now();
-    // A client may wait for a lock while each of the others holds it once, for three pauses.
-    Duration turns{};
-    for (const ClientSpec& client : state_.spec.clients)
-      turns += client.workload == Workload::lock ? 3 * within_run(state_.run, client.every.high)
-                                                 : Duration();
-    if (!await([&] { return stuck_client(state_, healed); }, turns) ||
-        !await([this] { return false_belief(state_); }))
+    if (!await([&] { return workloads_.stuck_client(healed); }, workloads_.all_turns()) ||
+        !await([this] { return workloads_.false_belief(); }))
       return;
 
     state_.run.events.add_phase(audit_phase, "all clients are killed, and their sessions must end");
@@ -94,15 +88,14 @@ class EnsembleDeployment final : public Deployment {
                                        "a server's clock ran at a wrong rate"});
 
     state_.report_sessions();
+    workloads_.add_metrics(run.result);
     if (run.is_beyond_fault_model()) return;
-    state_.report_objects();
+    workloads_.check();
     state_.report_service();
     std::ranges::move(votes_.examined(), std::back_inserter(run.result.examined));
   }
 
   NodeNames resolve(std::string_view word) const override {
-    if (word == role::lock_holder)
-      return {state_.lock.holders().begin(), state_.lock.holders().end()};
     const ServerHost* const leading = leader();
     const ServerHost* found = word == role::leader ? leading : nullptr;
     for (const ServerHost& host : hosts_) {
@@ -112,7 +105,7 @@ class EnsembleDeployment final : public Deployment {
           is_replaceable(host))
         found = &host;
     }
-    return found != nullptr ? NodeNames{found->name()} : NodeNames();
+    return found != nullptr ? NodeNames{found->name()} : workloads_.resolve(word);
   }
 
   std::string server_with_id(std::int32_t id) const override {
@@ -145,16 +138,12 @@ class EnsembleDeployment final : public Deployment {
   std::vector<reports::Row> status() const override {
     std::vector<reports::Row> rows;
     for (const ServerHost& host : hosts_) rows.push_back({host.name(), role_of(host)});
-    if (has(Workload::lock))
-      rows.push_back({"lock", fmt::format("{} believe to hold it", state_.lock.holders().size())});
-    if (has(Workload::election))
-      rows.push_back({"election", fmt::format("{} believe to lead", state_.election.leaders())});
+    workloads_.add_status(rows);
     return rows;
   }
 
  private:
   sim::World& world() const { return state_.run.world; }
-  bool has(Workload workload) const { return has_workload(state_.spec, workload); }
 
   static std::string role_of(const ServerHost& host) {
     if (host.service() == nullptr) return "is down";
@@ -193,7 +182,8 @@ class EnsembleDeployment final : public Deployment {
   // three or more voters, unless clients reconfigure the ensemble.
   bool is_replaceable(const ServerHost& host) const {
     const std::int64_t voters = state_.spec.ensemble.servers.low;
-    return !has(Workload::reconfig) && (host.id() > voters || (host.id() == voters && voters >= 3));
+    return !any_workload(state_.spec, &WorkloadType::changes_voters) &&
+           (host.id() > voters || (host.id() == voters && voters >= 3));
   }
 
   /// If two files back each other up, faults damage only one of them. A new disk may not have both
@@ -249,6 +239,7 @@ class EnsembleDeployment final : public Deployment {
   }
 
   RunState state_;
+  Workloads workloads_{state_};
   ReplicaMonitor replicas_;
   VoteMonitor votes_;
   HistoryMonitor histories_{state_.run, [this] { return running_servers(); }};

@@ -4,7 +4,7 @@
 
 #include "harness/systems/zookeeper/deployment.h"
 #include "harness/systems/zookeeper/liveness.h"
-#include "harness/systems/zookeeper/workloads.h"
+#include "harness/systems/zookeeper/workloads/workloads.h"
 #include "runtime/sync.h"
 #include "zookeeper/client/server_mode.h"
 
@@ -19,7 +19,7 @@ class ExternalEnsemble final : public Deployment {
   ExternalEnsemble(Run& run, std::unique_ptr<Servers> servers)
       : state_(run), servers_(std::move(servers)) {
     for (const ClientSpec& client : state_.spec.clients)
-      run.add_node(client.name, [this, &client](Env& env) { run_workload(env, state_, client); });
+      run.add_node(client.name, [this, &client](Env& env) { workloads_.run(env, client); });
     if (run.scenario.real)
       observer_ = run.add_node(std::string(role_observer_name), [this](Env& env) { observe(env); });
   }
@@ -34,14 +34,14 @@ class ExternalEnsemble final : public Deployment {
   bool check_episode() override {
     if (!servers_->await_ready()) return false;
     const Time healed = state_.now();
-    return await_progress(state_.run, [&] { return stuck_client(state_, healed); });
+    return await_progress(state_.run, [&] { return workloads_.stuck_client(healed); });
   }
 
   void settle() override {
     if (!servers_->await_ready()) return;
     const Time healed = state_.now();
-    if (await_progress(state_.run, [&] { return stuck_client(state_, healed); }))
-      await_progress(state_.run, [this] { return false_belief(state_); });
+    if (await_progress(state_.run, [&] { return workloads_.stuck_client(healed); }))
+      await_progress(state_.run, [this] { return workloads_.false_belief(); });
   }
 
   void check() override {
@@ -53,16 +53,16 @@ class ExternalEnsemble final : public Deployment {
       state_.history.has_transactions = false;
       state_.history.clock_lag = servers_->clock_lag();
       state_.report_sessions();
+      workloads_.add_metrics(run.result);
     }
-    state_.report_objects();
+    workloads_.check();
     state_.report_service();
     state_.report_quorum_log();
   }
 
   NodeNames resolve(std::string_view word) const override {
-    if (word == role::lock_holder)
-      return {state_.lock.holders().begin(), state_.lock.holders().end()};
     if (word == role::leader) return leader().empty() ? NodeNames() : NodeNames{leader()};
+    if (word != role::follower) return workloads_.resolve(word);
     for (const auto& [server, mode] : modes_) {
       if (!mode.empty() && server != leader()) return {server};
     }
@@ -123,6 +123,7 @@ class ExternalEnsemble final : public Deployment {
   }
 
   RunState state_;
+  Workloads workloads_{state_};
   std::unique_ptr<Servers> servers_;
   sim::NodeId observer_ = sim::no_node;
   std::map<std::string, std::string> modes_;  // The last answer of each server. Empty for none.

@@ -2,6 +2,7 @@
 
 #include "harness/programs/fixed_environment.h"
 #include "harness/programs/server_programs.h"
+#include "harness/systems/zookeeper/workloads/workload.h"
 
 namespace faultline::harness::zk {
 
@@ -20,7 +21,7 @@ void check_program_servers(const Scenario& scenario, Problems& problems) {
   refuse(spec.spare_last_copy, "disk.spare_last_copy");
   refuse(!scenario.bugs.empty(), "bugs");
   for (std::size_t i = 0; i < spec.clients.size(); ++i) {
-    if (!is_checked_from_outside(spec.clients[i].workload))
+    if (!type_of(spec.clients[i].workload).is_checked_from_outside)
       problems.add(item_path("client", i) + ".workload",
                    "with servers that are a program, only register and multi are checked");
   }

@@ -7,6 +7,7 @@
 #include "harness/real/real_servers.h"
 #include "harness/systems/zookeeper/program_servers.h"
 #include "harness/systems/zookeeper/server_host.h"
+#include "harness/systems/zookeeper/workloads/workload.h"
 
 namespace faultline::harness::zk {
 namespace {
@@ -57,9 +58,10 @@ Result<std::vector<std::string>> fit_to_real_ensemble(Scenario& scenario) {
     return Error(Errc::unsupported, "[ensemble.program] works only in the simulator");
   ZooKeeperSpec& spec = scenario.spec.as<ZooKeeperSpec>();
   std::vector<std::string> left_out;
-  for (const Workload workload : {Workload::reconfig, Workload::script}) {
+  for (const auto& [workload, word] : names_of(WorkloadKind())) {
+    if (!type_of(workload).needs_simulator) continue;
     if (std::erase_if(spec.clients, [&](const auto& one) { return one.workload == workload; }) > 0)
-      left_out.push_back(fmt::format("the workload {}", name_of(workload)));
+      left_out.push_back(fmt::format("the workload {}", word));
   }
   if (spec.clients.empty())
     return Error(Errc::unsupported, "all of its workloads need the simulator");

@@ -82,25 +82,22 @@ Step answered(Step step, const zookeeper::Operation& operation,
 }  // namespace
 
 RecordedClient::RecordedClient(Env& env, RunState& state, const ClientSpec& spec,
-                               RandomStream random)
+                               std::vector<zookeeper::Id> credentials, RandomStream random)
     : state_(state),
       spec_(spec),
       history_(state.sessions.emplace_back(coordination::SessionHistory{.client = spec.name})),
-      client_(env, config(), random) {}
+      client_(env, config(std::move(credentials)), random) {}
 
 RecordedClient::~RecordedClient() {
   if (client_.has_ended() && !has_sent_close_) history_.expired_at = state_.now();
 }
 
-zookeeper::ClientConfig RecordedClient::config() {
+zookeeper::ClientConfig RecordedClient::config(std::vector<zookeeper::Id> credentials) {
   zookeeper::ClientConfig config{
       .servers = {}, .session_timeout = spec_.session_timeout, .backoff = 50ms};
   for (const std::string& server : state_.run.topology.servers)
     config.servers.push_back({server, client_port});
-  if (spec_.workload == Workload::secrets)
-    config.credentials = {{"digest", spec_.name + ":password"}};
-  if (spec_.workload == Workload::reconfig)
-    config.credentials = {{"digest", std::string(super_credentials)}};
+  config.credentials = std::move(credentials);
 
   config.on_connecting = [this] { connecting_since_ = state_.now(); };
   config.on_connected = [this](const Endpoint& server) { connected(server); };

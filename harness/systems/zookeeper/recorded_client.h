@@ -13,7 +13,8 @@ namespace faultline::harness::zk {
 class RecordedClient {
  public:
   /// `state` and `spec` must outlive the client.
-  RecordedClient(Env& env, RunState& state, const ClientSpec& spec, RandomStream random);
+  RecordedClient(Env& env, RunState& state, const ClientSpec& spec,
+                 std::vector<zookeeper::Id> credentials, RandomStream random);
 
   ~RecordedClient();
   RecordedClient(const RecordedClient&) = delete;
@@ -31,7 +32,7 @@ class RecordedClient {
   std::uint32_t add_operation(std::string text, const std::string& path, checkers::Outcome outcome);
 
  private:
-  zookeeper::ClientConfig config();
+  zookeeper::ClientConfig config(std::vector<zookeeper::Id> credentials);
   void connected(const Endpoint& server);
   void sent(const zookeeper::Request& request);
   void on_response(const zookeeper::Request& request, const zookeeper::Response& response);

@@ -6,15 +6,16 @@
 #include "checkers/coordination/check.h"
 #include "harness/run/operation_service.h"
 #include "harness/systems/zookeeper/program_servers.h"
+#include "harness/systems/zookeeper/workloads/workload.h"
 #include "zookeeper/catalog/counters.h"
 #include "zookeeper/tree/transaction.h"
 
 namespace faultline::harness::zk {
 
-RunState::RunState(Run& its_run)
-    : run(its_run), spec(zookeeper_spec_of(run.scenario)), registers(run), multis(run) {
-  // Scripts expect the usual first values, and a server that is a program has them.
-  if (!has_workload(spec, Workload::script) && !has_program_servers(run.scenario))
+RunState::RunState(Run& its_run) : run(its_run), spec(zookeeper_spec_of(run.scenario)) {
+  // A server that is a program has the usual first values.
+  if (!any_workload(spec, &WorkloadType::expects_first_values) &&
+      !has_program_servers(run.scenario))
     run.begin_counters_near_limits();
 }
 
@@ -73,9 +74,6 @@ void RunState::report_sessions() {
                                                {"watch_events", "watch events", steps[1]},
                                                {"connections", "connections", steps[0]},
                                                {"expiries", "sessions expired", expiries}});
-  if (has_workload(spec, Workload::lock))
-    result.metrics.push_back(
-        {"fenced_writes", "writes of former lock holders refused", lock.refused_writes()});
 }
 
 }  // namespace faultline::harness::zk

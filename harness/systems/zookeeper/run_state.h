@@ -8,8 +8,7 @@
 #include <string>
 
 #include "checkers/coordination/history.h"
-#include "harness/run/linearizable_history.h"
-#include "harness/systems/zookeeper/recipe_states.h"
+#include "harness/run/run.h"
 #include "harness/systems/zookeeper/spec.h"
 #include "reports/html/log_recorder.h"
 
@@ -44,8 +43,6 @@ struct RunState {
   /// These sessions move into `history` at the end of the run. Until then, clients hold pointers to
   /// them.
   std::deque<coordination::SessionHistory> sessions;
-  LinearizableHistory<linearizability::Znodes> registers;
-  LinearizableHistory<linearizability::MultiRegister> multis;
   std::int64_t last_value = 0;  // Each write uses a new value.
   /// The time at which the quorum last opened or resumed each session.
   std::map<coordination::SessionId, Time> bound_at;
@@ -56,24 +53,16 @@ struct RunState {
   std::map<std::string, Time> step_done_at;
   /// The periods in which a client held back its next request, because it had no connection.
   std::vector<reports::Operation> connection_waits;
-  LockedResource lock;
-  Election election;
-  ServiceRegistry registry;
 
   /// The servers' logs, on the world's clock. Only a run for a report records them.
   reports::LogRecorder quorum_log{{.name = quorum_log_name, .quorum = true}};
 
   /// Returns the current time relative to the start of the workload.
   Time now() const { return run.since_begin(run.world.now()); }
-  /// Adds the operations on registers and accounts to the run's history.
-  void report_objects() {
-    if (has_workload(spec, Workload::registers)) registers.check();
-    if (has_workload(spec, Workload::multi)) multis.check();
-  }
 
   /// Moves `history` into the run's result, and counts what it has.
   void report_sessions();
-  /// Measures outages. Call it after report_objects(), which tells writes from reads.
+  /// Measures outages. Call it after Workloads::check(), which tells writes from reads.
   void report_service();
 
   /// Moves `quorum_log` into the run's result.

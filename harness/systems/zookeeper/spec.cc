@@ -4,19 +4,11 @@
 
 namespace faultline::harness::zk {
 
-EnumNames<Workload> names_of(Workload) {
-  static constexpr auto names =
-      std::to_array<std::pair<Workload, std::string_view>>({{Workload::registers, "register"},
-                                                            {Workload::multi, "multi"},
-                                                            {Workload::queue, "queue"},
-                                                            {Workload::lock, "lock"},
-                                                            {Workload::election, "election"},
-                                                            {Workload::discovery, "discovery"},
-                                                            {Workload::watch, "watch"},
-                                                            {Workload::read, "read"},
-                                                            {Workload::secrets, "secrets"},
-                                                            {Workload::reconfig, "reconfig"},
-                                                            {Workload::script, "script"}});
+EnumNames<WorkloadKind> names_of(WorkloadKind) {
+#define FAULTLINE_NAMED_KIND(kind, word) {WorkloadKind::kind, word},
+  static constexpr auto names = std::to_array<std::pair<WorkloadKind, std::string_view>>(
+      {FAULTLINE_ZOOKEEPER_WORKLOADS(FAULTLINE_NAMED_KIND)});
+#undef FAULTLINE_NAMED_KIND
   return names;
 }
 

@@ -2,29 +2,19 @@
 // docs/guides/servers/zookeeper.md#in-the-simulator is their reference.
 #pragma once
 
-#include <algorithm>
 #include <string>
 #include <vector>
 
 #include "harness/programs/program_spec.h"
 #include "harness/scenario/scenario.h"
+#include "harness/systems/zookeeper/workloads/workload_list.h"
 
 namespace faultline::harness::zk {
 
-enum class Workload : std::uint8_t {
-  registers,
-  multi,
-  queue,
-  lock,
-  election,
-  discovery,
-  watch,
-  read,
-  secrets,
-  reconfig,
-  script
-};
-EnumNames<Workload> names_of(Workload);
+#define FAULTLINE_ENUMERATOR(kind, word) kind,
+enum class WorkloadKind : std::uint8_t { FAULTLINE_ZOOKEEPER_WORKLOADS(FAULTLINE_ENUMERATOR) };
+#undef FAULTLINE_ENUMERATOR
+EnumNames<WorkloadKind> names_of(WorkloadKind);
 
 struct Ensemble {
   Range<std::int64_t> servers{3, 3};  // The number of voting servers.
@@ -37,7 +27,7 @@ struct Ensemble {
 
 struct ClientSpec {
   std::string name;  // If the name is empty, the workload's name is used.
-  Workload workload = Workload::registers;
+  WorkloadKind workload = WorkloadKind::registers;
   std::int64_t count = 1;
   Range<Duration> every{10ms, 200ms};  // The client's pause between two steps.
   Duration session_timeout = 2s;
@@ -64,14 +54,6 @@ inline const ZooKeeperSpec& zookeeper_spec_of(const Scenario& scenario) {
 
 /// Returns one ClientSpec for each client node, with the node's name and a count of 1.
 std::vector<ClientSpec> single_clients(const ZooKeeperSpec& spec);
-
-inline bool has_workload(const ZooKeeperSpec& spec, Workload workload) {
-  return std::ranges::count(spec.clients, workload, &ClientSpec::workload) > 0;
-}
-/// Returns whether the workload can be checked without zxids, and so on any ZooKeeper server.
-inline bool is_checked_from_outside(Workload workload) {
-  return workload == Workload::registers || workload == Workload::multi;
-}
 
 /// Returns a name such as "server-1". Ids start at 1, and voters come before observers.
 std::string server_name(std::int64_t id);

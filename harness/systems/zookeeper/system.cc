@@ -123,7 +123,7 @@ class ZooKeeperSystem final : public System,
     NodeNames lockers;
     for (const ClientSpec& client : single_clients(zookeeper_spec_of(scenario))) {
       topology.clients.push_back(client.name);
-      if (client.workload == Workload::lock) lockers.push_back(client.name);
+      if (client.workload == WorkloadKind::lock) lockers.push_back(client.name);
     }
     if (has_program_servers(scenario)) {
       add_server_program(topology, ensemble.program, topology.servers);
@@ -155,13 +155,14 @@ class ZooKeeperSystem final : public System,
     check_program_servers(scenario, problems);
     if (spec.clients.empty()) problems.add("client", "expected at least one [[client]]");
     for (std::size_t i = 0; i < spec.clients.size(); ++i) {
-      if (!spec.clients[i].fencing && spec.clients[i].workload != Workload::lock)
+      if (!spec.clients[i].fencing && spec.clients[i].workload != WorkloadKind::lock)
         problems.add(item_path("client", i) + ".fencing",
                      "only the workload 'lock' takes this key");
       if (spec.clients[i].name.size() > client_name_bytes_max)
         problems.add(item_path("client", i) + ".name",
                      fmt::format("expected at most {} bytes", client_name_bytes_max));
-      if (spec.clients[i].workload != Workload::script && spec.clients[i].scripts.empty()) continue;
+      if (spec.clients[i].workload != WorkloadKind::script && spec.clients[i].scripts.empty())
+        continue;
       const std::string problem =
           script::problem_with(zookeeper_scripts(), spec.clients[i].scripts);
       if (!problem.empty()) problems.add(item_path("client", i) + ".scripts", problem);
