@@ -106,8 +106,12 @@ class TransactionCommand {
   ClientResult<ExitCode> abort_hanging() {
     Listing listing({"topic", "partition", "start_offset", "producer_id", "outcome"});
     ExitCode code = ExitCode::ok;
-    for (const OpenTransaction& open : TRY(find_hanging())) {
-      const ClientResult<> aborted = transactions_.abort_hanging(open, deadline());
+    const std::vector<OpenTransaction> hanging = TRY(find_hanging());
+    const std::vector<bool> is_aborted = transactions_.try_abort_hanging(hanging, deadline());
+    for (std::size_t i = 0; i < hanging.size(); ++i) {
+      const OpenTransaction& open = hanging[i];
+      const ClientResult<> aborted =
+          is_aborted[i] ? ClientResult<>() : transactions_.abort_hanging(open, deadline());
       if (!aborted) code = ExitCode::failed;
       listing.add({open.partition.topic, open.partition.partition, open.start_offset,
                    open.producer_id, aborted ? "aborted" : to_string(aborted.error())});

@@ -141,11 +141,13 @@ Result<> up(const ClusterOptions& options) {
 ClientResult<ExitCode> create_missing_topics(const Administration& brokers,
                                              const std::vector<FirstTopic>& topics) {
   const auto present = TRY(brokers.admin.list_topics(brokers.deadline()));
+  std::vector<client::NewTopic> missing;
   for (const FirstTopic& first : topics) {
     client::NewTopic topic{first.name, first.partitions, first.replicas, {}};
     if (!first.cleanup_policy.empty()) topic.configs["cleanup.policy"] = first.cleanup_policy;
-    if (!present.contains(topic.name)) TRY(brokers.admin.create_topic(topic, brokers.deadline()));
+    if (!present.contains(topic.name)) missing.push_back(std::move(topic));
   }
+  TRY(brokers.admin.create_topics(missing, brokers.deadline()));
   return ExitCode::ok;
 }
 

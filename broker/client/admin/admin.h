@@ -192,6 +192,10 @@ class Admin {
   // Topics (admin_topics.cc).
 
   ClientResult<> create_topic(const NewTopic& topic, Time deadline, bool validate_only = false);
+  /// Creates them with one request. Errors: that of the first topic that has failed; the others may
+  /// exist then.
+  ClientResult<> create_topics(const std::vector<NewTopic>& topics, Time deadline,
+                               bool validate_only = false);
   ClientResult<> delete_topic(const std::string& topic, Time deadline);
   /// Deletes exactly this topic. A late request cannot delete a newer topic of the same name.
   ClientResult<> delete_topic(const Uuid& id, Time deadline);

@@ -70,12 +70,12 @@ std::pair<TopicPartition, std::int64_t> first_record_of(const OpenTransaction& o
 }
 
 /// Pairs of a producer id and a partition of its transaction.
-using TrackedPartitions = std::set<std::pair<std::int64_t, TopicPartition>>;
+using ProducerPartitions = std::set<std::pair<std::int64_t, TopicPartition>>;
 
 /// Asks a coordinator once about all `ids`. Returns: the ids that it has not described.
 std::set<std::string> add_tracked(Cluster& cluster, std::int32_t coordinator,
                                   const std::vector<std::string>& ids, Time deadline,
-                                  TrackedPartitions& tracked) {
+                                  ProducerPartitions& tracked) {
   constexpr int ids_in_request_max = 500;
   std::set<std::string> missing(ids.begin(), ids.end());
   for (const auto batch : ids | std::views::chunk(ids_in_request_max)) {
@@ -93,6 +93,26 @@ std::set<std::string> add_tracked(Cluster& cluster, std::int32_t coordinator,
     }
   }
   return missing;
+}
+
+protocol::WriteTxnMarkersRequest::Marker abort_marker_for(const OpenTransaction& transaction) {
+  return {.producer_id = transaction.producer_id,
+          .producer_epoch = transaction.producer_epoch,
+          .transaction_result = false,
+          .topics = {{transaction.partition.topic, {transaction.partition.partition}}},
+          .coordinator_epoch = std::max(transaction.coordinator_epoch, 0)};
+}
+
+/// Kafka's response has one entry for each producer, and not one for each marker.
+void add_written(const protocol::WriteTxnMarkersResponse& response, ProducerPartitions& written) {
+  for (const auto& marker : response.markers) {
+    for (const auto& topic : marker.topics) {
+      for (const auto& said : topic.partitions) {
+        if (said.error_code == ErrorCode::none)
+          written.emplace(marker.producer_id, TopicPartition{topic.name, said.partition_index});
+      }
+    }
+  }
 }
 
 }  // namespace
@@ -117,7 +137,7 @@ ClientResult<OpenTransactions> TransactionAdmin::hanging_in(
   for (const auto& [id, summary] : TRY(list(deadline, producer_ids))) {
     if (summary.is_open()) by_coordinator[summary.coordinator].push_back(id);
   }
-  TrackedPartitions tracked;
+  ProducerPartitions tracked;
   for (const auto& [coordinator, ids] : by_coordinator) {
     // describe() retries, and follows a coordinator that has moved.
     for (const std::string& id : add_tracked(cluster_, coordinator, ids, deadline, tracked)) {
@@ -143,12 +163,7 @@ ClientResult<OpenTransactions> TransactionAdmin::hanging_in(
 
 ClientResult<> TransactionAdmin::abort_hanging(const OpenTransaction& transaction, Time deadline) {
   const TopicPartition& partition = transaction.partition;
-  protocol::WriteTxnMarkersRequest request;
-  request.markers.push_back({.producer_id = transaction.producer_id,
-                             .producer_epoch = transaction.producer_epoch,
-                             .transaction_result = false,
-                             .topics = {{partition.topic, {partition.partition}}},
-                             .coordinator_epoch = std::max(transaction.coordinator_epoch, 0)});
+  const protocol::WriteTxnMarkersRequest request{.markers = {abort_marker_for(transaction)}};
 
   return cluster_.retrying(deadline, [&]() -> ClientResult<> {
     cluster_.mark_stale(partition.topic);
@@ -159,6 +174,36 @@ ClientResult<> TransactionAdmin::abort_hanging(const OpenTransaction& transactio
                                : FirstPartitionError()(response.markers.front());
     return code == ErrorCode::none ? ClientResult<>() : admin_error(code, to_string(partition));
   });
+}
+
+std::vector<bool> TransactionAdmin::try_abort_hanging(const OpenTransactions& transactions,
+                                                      Time deadline) {
+  constexpr int markers_in_request_max = 500;
+  std::vector<bool> is_aborted(transactions.size(), false);
+  if (transactions.empty()) return is_aborted;
+  const ClientResult<Metadata> metadata = cluster_.describe(std::nullopt, deadline);
+  if (!metadata) return is_aborted;
+
+  std::map<std::int32_t, std::vector<protocol::WriteTxnMarkersRequest::Marker>> by_leader;
+  for (const OpenTransaction& open : transactions) {
+    const PartitionMetadata* known = metadata->partition(open.partition);
+    if (known != nullptr && known->leader >= 0)
+      by_leader[known->leader].push_back(abort_marker_for(open));
+  }
+
+  ProducerPartitions written;
+  for (const auto& [leader, markers] : by_leader) {
+    for (const auto batch : markers | std::views::chunk(markers_in_request_max)) {
+      const protocol::WriteTxnMarkersRequest request{.markers = {batch.begin(), batch.end()}};
+      const auto response = cluster_.call(leader, request, {.deadline = deadline});
+      if (!response) break;
+      add_written(*response, written);
+    }
+  }
+
+  for (std::size_t i = 0; i < transactions.size(); ++i)
+    is_aborted[i] = written.contains({transactions[i].producer_id, transactions[i].partition});
+  return is_aborted;
 }
 
 }  // namespace faultline::client

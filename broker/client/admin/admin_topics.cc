@@ -1,5 +1,7 @@
 // The calls of Admin that concern topics and their records.
 #include <algorithm>
+#include <map>
+#include <string_view>
 
 #include "broker/client/admin/admin.h"
 #include "broker/client/admin/admin_error.h"
@@ -39,19 +41,34 @@ std::int32_t Admin::timeout_ms(Time deadline) const {
 }
 
 ClientResult<> Admin::create_topic(const NewTopic& topic, Time deadline, bool validate_only) {
+  return create_topics({topic}, deadline, validate_only);
+}
+
+ClientResult<> Admin::create_topics(const std::vector<NewTopic>& topics, Time deadline,
+                                    bool validate_only) {
+  if (topics.empty()) return {};
   protocol::CreateTopicsRequest request;
   request.validate_only = validate_only;
-  request.topics.push_back({topic.name, topic.partitions, topic.replication_factor, {}, {}});
-  for (const auto& [name, value] : topic.configs)
-    request.topics.front().configs.push_back({name, value});
+  for (const NewTopic& topic : topics) {
+    request.topics.push_back({topic.name, topic.partitions, topic.replication_factor, {}, {}});
+    for (const auto& [name, value] : topic.configs)
+      request.topics.back().configs.push_back({name, value});
+  }
 
+  // A retry asks only for the topics that have failed.
   return retrying(deadline, [&]() -> ClientResult<> {
     request.timeout_ms = timeout_ms(deadline);
     const auto response = TRY(cluster_.call_controller(request, {.deadline = deadline}));
-    for (const auto& said : response.topics) {
-      if (said.name == topic.name) return outcome(said.error_code, topic.name, said.error_message);
-    }
-    return left_out(topic.name).indefinite_if(true);
+    std::map<std::string_view, ClientResult<>> outcomes;
+    for (const auto& said : response.topics)
+      outcomes.emplace(said.name, outcome(said.error_code, said.name, said.error_message));
+    const auto outcome_of = [&](const auto& topic) -> ClientResult<> {
+      const auto found = outcomes.find(topic.name);
+      if (found == outcomes.end()) return left_out(topic.name).indefinite_if(true);
+      return found->second;
+    };
+    std::erase_if(request.topics, [&](const auto& topic) { return outcome_of(topic).has_value(); });
+    return request.topics.empty() ? ClientResult<>() : outcome_of(request.topics.front());
   });
 }
 

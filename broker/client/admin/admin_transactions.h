@@ -73,6 +73,10 @@ class TransactionAdmin {
   /// Writes an abort marker into this partition only.
   /// Requires: the transaction hangs. Otherwise a part of it may still be committed.
   ClientResult<> abort_hanging(const OpenTransaction& transaction, Time deadline);
+  /// Makes one attempt to do so for many hanging transactions together. Returns: for each, whether
+  /// it is aborted. For the others, abort_hanging() retries and finds the reason.
+  std::vector<bool> try_abort_hanging(const std::vector<OpenTransaction>& transactions,
+                                      Time deadline);
 
  private:
   Cluster& cluster_;

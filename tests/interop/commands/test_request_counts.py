@@ -4,7 +4,7 @@ import coordinators
 import pytest
 from cluster import Cluster
 from scraping import Scrape
-from wire import SET, TOPIC, Client
+from wire import SET, TOPIC, Client, batch
 
 from bench.breadth import kafka_state
 from bench.breadth.stage import BROKER_SETTINGS, SharedClusters, Stage
@@ -34,7 +34,7 @@ class CountingBroker:
 
 @pytest.fixture(scope="module")
 def broker(tmp_path_factory):
-    with Cluster(1, *BROKER_SETTINGS) as cluster:
+    with Cluster(1, *BROKER_SETTINGS, "transaction.partition.verification.enable=false") as cluster:
         broker = CountingBroker(cluster, tmp_path_factory.mktemp("counts"))
         kafka_state.create_topics(broker.stage, NAMES)
         coordinators.start_coordinators(broker.address)
@@ -70,6 +70,19 @@ def test_open_transactions_are_described_together_and_do_not_count_as_hanging(br
     with broker.stage.cleanup:
         kafka_state.use_open_transactions(broker.stage, NAMES, NAMES[0])
         assert broker.with_few_requests("transaction", "list", "--hanging", "--json") == []
+
+
+def test_hanging_transactions_are_aborted_together(broker):
+    client = Client(broker.address)
+    for producer, topics in ("wide", NAMES), ("narrow", NAMES[:1]):
+        *_, producer_id, epoch = coordinators.init_producer(producer).response(broker.address)
+        records = batch(producer=(producer_id, epoch, 0), transactional=True)
+        for topic in topics:
+            assert client.produce(topic, records, transactional_id=producer) == 0
+
+    abort = "transaction", "abort", "--hanging", "--json", *(f"--topic={name}" for name in NAMES)
+    assert [row["outcome"] for row in broker.with_few_requests(*abort)] == ["aborted"] * (COUNT + 1)
+    assert broker.with_few_requests("transaction", "list", "--hanging", "--json") == []
 
 
 def test_acl_remove_removes_as_many_as_acl_add_has_added(broker):

@@ -28,6 +28,20 @@ const Uuid directory = Uuid::of(7, 9);
 
 }  // namespace
 
+TEST_CASE("admin: many topics are created with one request, and one failure is an error") {
+  Simulated simulated;
+  administer(simulated, [&](Admin& admin, Time deadline) {
+    CHECK(admin.create_topics({{"a", 1, 1, {}}, {"b", 2, 1, {}}}, deadline).has_value());
+    CHECK(simulated.cluster.seen[ApiKey::create_topics] == 1);
+    CHECK(simulated.cluster.topics.at("b").partitions.size() == 2);
+
+    const ClientResult<> again = admin.create_topics({{"c", 1, 1, {}}, {"b", 2, 1, {}}}, deadline);
+    REQUIRE_FALSE(again.has_value());
+    CHECK(again.error().code == ErrorCode::topic_already_exists);
+    CHECK(simulated.cluster.topics.contains("c"));
+  });
+}
+
 TEST_CASE("admin: an election reports the outcome for each partition") {
   Simulated simulated;
   simulated.cluster.respond<ElectLeadersRequest>([](std::int32_t,
