@@ -1,5 +1,6 @@
 // Tests a consumer of many partitions, which uses fetch sessions. Idle partitions must cost no
 // bytes, and no record may be missed because its partition rests.
+#include <cstddef>
 #include <map>
 #include <utility>
 #include <vector>
@@ -37,6 +38,14 @@ class WideConsumer {
   void rewind(std::int32_t index) {
     consumer_.seek({"orders", index}, Position::offset(0));
     next_[index] = 0;
+  }
+  /// A new leader lacks all but the first `kept` records, although they may have been read.
+  void truncate(std::int32_t index, std::int64_t kept) {
+    FakePartition& partition = cluster_.at({"orders", index});
+    partition.batches.resize(static_cast<std::size_t>(kept));
+    ++partition.epoch;
+    next_[index] = kept;
+    cluster_.appended.notify_all();
   }
   void poll_for(Duration time) {
     for (const Time end = env_.clock.now() + time; env_.clock.now() < end;) {
@@ -79,6 +88,27 @@ TEST_CASE("consumer: in a session, a fetch lists only the partitions that had re
     wide.poll_for(3s);
     wide.check_that_all_is_read();
     CHECK(simulated.cluster.listed_partitions == 20);
+  });
+}
+
+TEST_CASE("consumer: in a session, it learns the new end of a truncated log without a write") {
+  Simulated simulated;
+  simulated.cluster.add_topic("orders", many_partitions);
+  simulated.cluster.grants_sessions = true;
+  simulated.run([&](Env& env) {
+    WideConsumer wide(env, simulated);
+    for (int i = 0; i < 3; ++i) wide.write(7);
+    wide.poll_for(3s);
+    wide.check_that_all_is_read();
+    REQUIRE(simulated.cluster.sessions.size() == 1);
+
+    wide.truncate(7, 1);
+    wide.poll_for(3s);
+    wide.check_that_all_is_read();
+
+    wide.write(7);
+    wide.poll_for(3s);
+    wide.check_that_all_is_read();
   });
 }
 

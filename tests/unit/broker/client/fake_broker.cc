@@ -234,7 +234,8 @@ class Session {
     (cluster_.sessions[response.session_id] = request).session_epoch = 1;
   }
 
-  /// Responds only for partitions that have records or errors, or are new in the session.
+  /// Responds only for partitions that have records, errors or a divergence, or are new in the
+  /// session.
   void serve_in_session(const FetchRequest& request, FetchResponse& response, ErrorCode code) {
     const auto found = cluster_.sessions.find(request.session_id);
     if (found == cluster_.sessions.end() || found->second.session_epoch != request.session_epoch) {
@@ -269,7 +270,7 @@ class Session {
     for (auto& topic : response.responses) {
       std::erase_if(topic.partitions, [&](const auto& said) {
         return said.error_code == ErrorCode::none && said.records.empty() &&
-               !added.contains(said.partition_index);
+               said.diverging_epoch.epoch < 0 && !added.contains(said.partition_index);
       });
     }
   }
