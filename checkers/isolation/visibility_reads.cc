@@ -184,6 +184,25 @@ void VisibilityReads::lay_out_clocks() {
   }
 }
 
+/// Returns a late read by a predecessor of `t`, from the list that begins at `latest`. The read has
+/// no reader if there is none. Requires: the readers' entries are in the current block.
+VisibilityReads::PastRead VisibilityReads::visible_read(std::uint32_t t,
+                                                        std::span<const PastRead> reads,
+                                                        std::uint32_t latest,
+                                                        std::uint32_t first_entry,
+                                                        std::uint32_t width) const {
+  const std::uint32_t* clock = &clocks_[std::size_t{t} * width];
+  // A longer search would cost more than the orders that it can save.
+  for (std::uint32_t tried = 0; latest != no_transaction && tried < width; ++tried) {
+    const PastRead& read = reads[latest];
+    if (clock[chains_.entry[read.reader] - first_entry] >= chains_.position[read.reader] &&
+        chains_.rank[t] <= chains_.expiry[read.reader])
+      return read;
+    latest = read.earlier;
+  }
+  return {};
+}
+
 /// Computes each transaction's vector clock for the `width` entries starting at `first_entry`.
 void VisibilityReads::advance_clocks(std::uint32_t first_entry, std::uint32_t width) {
   clocks_.assign(order_.size() * width, 0);

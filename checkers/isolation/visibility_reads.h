@@ -74,7 +74,7 @@ class VisibilityReads {
     return std::uint64_t{initial()} * chains_.entries <= causal_steps_max;
   }
   /// Causal: a transaction sees all its predecessors in session order and write-read order. Visits
-  /// nothing if these orders form a cycle.
+  /// nothing if these orders form a cycle. It may omit an order that follows from the others.
   template <class Visit>
   void infer_causal(Visit visit);
   /// If sessions share clock entries, infer_causal() visits only the last visible writer of each
@@ -113,6 +113,13 @@ class VisibilityReads {
     auto operator<=>(const SessionWrite&) const = default;
   };
 
+  // One of the reads of a key, which are linked from the latest to the earliest.
+  struct PastRead {
+    std::uint32_t reader = no_transaction;
+    std::uint32_t writer = no_transaction;
+    std::uint32_t earlier = no_transaction;  // The index of the key's previous PastRead.
+  };
+
   struct Session {
     std::uint32_t number = 0;
     std::uint32_t last = no_transaction;  // The session's last ok transaction so far.
@@ -145,6 +152,8 @@ class VisibilityReads {
   void advance_clocks(std::uint32_t first_entry, std::uint32_t width);
   template <class Visit>
   void visit_shared_keys(std::uint32_t writer, std::span<const Key> keys, Visit visit) const;
+  PastRead visible_read(std::uint32_t t, std::span<const PastRead> reads, std::uint32_t latest,
+                        std::uint32_t first_entry, std::uint32_t width) const;
   template <class Visit>
   void infer_from_clocks(std::uint32_t first_entry, std::uint32_t width, Visit visit);
   template <class Visit>
@@ -267,12 +276,34 @@ void VisibilityReads::infer_atomic(bool sessions, Visit visit) {
   if (sessions) infer_from_sessions(visit);
 }
 
+// With many entries, most of them have an old last writer of a key, and every read would force an
+// order for each. But if `t` sees an earlier read of the key, then the writers that this read saw
+// already precede its writer. So one order from that writer implies all of theirs.
 template <class Visit>
 void VisibilityReads::infer_from_clocks(std::uint32_t first_entry, std::uint32_t width,
                                         Visit visit) {
+  std::vector<PastRead> past_reads;
+  std::vector<std::uint32_t> latest_read(history_.keys.size(), no_transaction);
+  const std::vector<std::uint32_t> empty_clock(width, 0);
   for (std::uint32_t t = 0; t < history_.transactions.size() && go_on(t); ++t) {
     const std::uint32_t* clock = &clocks_[std::size_t{t} * width];
+    // Only then can the clocks of this block show that a later transaction sees `t`.
+    const bool is_in_block = shares_entries_ && chains_.entry[t] != no_node &&
+                             chains_.entry[t] >= first_entry &&
+                             chains_.entry[t] - first_entry < width;
     for (const OutsideRead& read : reads_of(t)) {
+      std::uint32_t& latest = latest_read[read.key.value()];
+      const PastRead past = visible_read(t, past_reads, latest, first_entry, width);
+      const std::uint32_t* implied = empty_clock.data();
+      if (past.reader != no_transaction) {
+        implied = &clocks_[std::size_t{past.reader} * width];
+        if (past.writer != read.writer) visit(ForcedOrder{past.writer, read.writer, t, read.key});
+      }
+      if (is_in_block && read.writer != initial()) {
+        past_reads.push_back({t, read.writer, latest});
+        latest = static_cast<std::uint32_t>(past_reads.size() - 1);
+      }
+
       // Visit the writes to the key from this block's entries, one entry at a time.
       auto it = std::lower_bound(chain_writes_.begin(), chain_writes_.end(),
                                  SessionWrite{read.key, first_entry, 0, 0});
@@ -285,7 +316,7 @@ void VisibilityReads::infer_from_clocks(std::uint32_t first_entry, std::uint32_t
         const std::uint32_t seen = clock[entry - first_entry];
         const auto end = std::partition_point(
             it, next, [&](const SessionWrite& write) { return write.position <= seen; });
-        if (end != it) {
+        if (end != it && std::prev(end)->position > implied[entry - first_entry]) {
           const std::uint32_t writer = std::prev(end)->transaction;
           if (writer != read.writer && chains_.rank[t] <= chains_.expiry[writer])
             visit(ForcedOrder{writer, read.writer, t, read.key});

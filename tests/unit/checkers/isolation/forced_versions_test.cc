@@ -1,0 +1,116 @@
+// Tests that the forced orders of versions imply all that causality demands, and that they are few.
+#include "checkers/isolation/forced_versions.h"
+
+#include <bitset>
+#include <cstdint>
+#include <numeric>
+#include <string>
+#include <vector>
+
+#include "base/random.h"
+#include "catch2.h"
+#include "planned_history.h"
+#include "tier.h"
+
+namespace faultline::transactions {
+namespace {
+
+struct ReadAndWrite {
+  std::uint32_t before = no_transaction;  // In the same session.
+  std::uint32_t read_key = 0;
+  std::uint32_t read_from = no_transaction;
+  std::uint32_t written_key = 0;
+};
+
+struct ShortSessions {
+  std::vector<ReadAndWrite> transactions;
+  std::vector<VersionOrder> orders;
+};
+
+// Ten clients read one key and write another, and begin a new session after a third of their
+// transactions. `stale_percent` of the reads return any earlier version.
+ShortSessions short_sessions(RandomStream& random, std::uint32_t count, std::uint32_t keys,
+                             std::uint64_t stale_percent) {
+  constexpr std::int32_t clients = 10;
+  std::vector<std::int32_t> process(clients);
+  std::iota(process.begin(), process.end(), 0);
+  std::vector<std::uint32_t> last_of_client(clients, no_transaction);
+  std::vector<std::vector<std::uint32_t>> writers(keys, {no_transaction});
+
+  ShortSessions result;
+  PlannedHistory plan;
+  for (std::uint32_t t = 0; t < count; ++t) {
+    const std::uint64_t client = random.below(clients);
+    ReadAndWrite& one = result.transactions.emplace_back(last_of_client[client]);
+    one.read_key = static_cast<std::uint32_t>(random.below(keys));
+    one.written_key = static_cast<std::uint32_t>(random.below(keys));
+    const std::vector<std::uint32_t>& versions = writers[one.read_key];
+    const bool is_stale = random.below(100) < stale_percent;
+    one.read_from = is_stale ? versions[random.below(versions.size())] : versions.back();
+    const std::uint32_t value = one.read_from == no_transaction ? nothing : one.read_from;
+    plan.add({.process = process[client],
+              .operations = {reg(one.read_key, value), write(one.written_key, t)}});
+
+    writers[one.written_key].push_back(t);
+    const bool ends_session = random.chance({1, 3});
+    last_of_client[client] = ends_session ? no_transaction : t;
+    if (ends_session) process[client] += clients;
+  }
+
+  const TransactionHistory history = build(plan);
+  const WriteIndex writes(history, Workload::rw_register);
+  const std::vector<std::string> tolerated;
+  checkers::FindingList found(tolerated, 1);
+  result.orders = forced_versions(history, writes, read_registers(history, writes, found),
+                                  ConsistencyLevel::causal, {});
+  return result;
+}
+
+TEST_CASE("forced versions: each visible writer precedes the writer that was read") {
+  constexpr std::uint32_t count = 120;
+  using Predecessors = std::vector<std::bitset<count>>;
+  RandomStream random = RandomSource(136).stream("orders");
+  for (int round = 0; round < for_this_tier(200); ++round) {
+    const auto keys = static_cast<std::uint32_t>(1 + random.below(12));
+    const auto [transactions, orders] = short_sessions(random, count, keys, round % 2 == 0 ? 0 : 5);
+
+    Predecessors visible(count);
+    Predecessors demanded(count);
+    for (std::uint32_t t = 0; t < count; ++t) {
+      const ReadAndWrite& one = transactions[t];
+      for (const std::uint32_t seen : {one.before, one.read_from}) {
+        if (seen != no_transaction) (visible[t] |= visible[seen]).set(seen);
+      }
+      for (std::uint32_t writer = 0; writer < t && one.read_from != no_transaction; ++writer) {
+        if (visible[t][writer] && writer != one.read_from &&
+            transactions[writer].written_key == one.read_key)
+          demanded[one.read_from].set(writer);
+      }
+    }
+
+    Predecessors implied(count);
+    for (const VersionOrder& order : orders) {
+      if (!demanded[order.newer][order.older] && !visible[order.newer][order.older])
+        FAIL("round " << round << " invents " << order.older << " before " << order.newer);
+      implied[order.newer].set(order.older);
+    }
+    for (std::uint32_t between = 0; between < count; ++between) {
+      for (std::bitset<count>& older : implied) {
+        if (older[between]) older |= implied[between];
+      }
+    }
+    for (std::uint32_t t = 0; t < count; ++t) {
+      if ((demanded[t] & ~implied[t]).any()) FAIL("round " << round << " misses an order of " << t);
+    }
+    CHECK_FALSE(orders.empty());
+  }
+}
+
+TEST_CASE("forced versions: short sessions force no more orders than ten long ones could") {
+  constexpr std::uint32_t count = 10'000;
+  RandomStream random = RandomSource(136).stream("size");
+  CHECK(short_sessions(random, count, 100, 0).orders.size() < 10 * count);
+}
+
+}  // namespace
+}  // namespace faultline::transactions
