@@ -54,6 +54,9 @@ struct Finding {
   std::vector<CycleNode> cycle{};     // This field is set if the anomaly is a dependency cycle.
   /// The sentence without its details. It is set if the rule's promise says too little.
   std::string headline{};
+  /// The position in `witness` of the one operation whose result is impossible, if the checker can
+  /// tell. The other operations are then correct, and only show why.
+  std::optional<std::size_t> offender{};
 };
 
 /// The number of times that an anomaly occurred. The findings list only the first few instances of

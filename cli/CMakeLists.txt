@@ -8,7 +8,7 @@ faultline_component(cli COLD
   SUBFOLDERS . admin assess client cluster conformance doctor histories node reference verify
     zookeeper
   DEPS commands broker_system assess verify formats log_checker linearizability
-    isolation messaging registry
+    isolation messaging registry protocol sasl
     health admin client asio zookeeper_system zookeeper_health programs_system operations proxy
   PRIVATE_LIBS CLI11::CLI11 nlohmann_json::nlohmann_json fmt::fmt re2::re2)
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/generated/version.inc CONTENT [[

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/names/counted.h"
 #include "base/names/printable.h"
 #include "reports/finding.h"
 #include "reports/record_life.h"
@@ -137,7 +138,7 @@ Row linearizability_row(std::uint64_t operations, std::span<const checkers::Anom
   if (stale_ends > 0)
     answer += fmt::format(", {} {} stale end{}", is_violated ? "with" : "except", stale_ends,
                           stale_ends == 1 ? "" : "s");
-  std::string text = fmt::format("{}; {} operations checked", answer, operations);
+  std::string text = fmt::format("{}; {} checked", answer, counted(operations, "operation"));
   if (operations == 0) text = "not checked";
   const std::string summary = gaps.empty() ? text : text + " (--verbose says why)";
 
@@ -151,25 +152,27 @@ Row linearizability_row(std::uint64_t operations, std::span<const checkers::Anom
 std::vector<Row> vacuity_rows(const Vacuity& did, const checkers::Impact& impact) {
   // A record may be read and lost afterwards, so a share of read records would hide the loss.
   const auto records_read = [](std::uint64_t records, std::uint64_t read, std::uint64_t lost) {
-    if (lost > 0) return fmt::format("{} records, {} of them lost", records, lost);
-    return fmt::format("{} records, {} of them read ({})", records, read, share(read, records));
+    if (lost > 0) return fmt::format("{}, {} of them lost", counted(records, "record"), lost);
+    return fmt::format("{}, {} of them read ({})", counted(records, "record"), read,
+                       share(read, records));
   };
   std::vector<Row> rows;
   rows.push_back({std::string(operations_label),
-                  fmt::format("{} ({} sends, {} polls): {} ok, {} failed, {} indefinite ({})",
-                              did.operations, did.sends, did.polls, did.ok, did.failed,
-                              did.indefinite, share(did.indefinite, did.operations))});
+                  fmt::format("{} ({}, {}): {} ok, {} failed, {} indefinite ({})", did.operations,
+                              counted(did.sends, "send"), counted(did.polls, "poll"), did.ok,
+                              did.failed, did.indefinite, share(did.indefinite, did.operations))});
   const std::uint64_t lost = impact.acks_all.lost + impact.acks_1.lost;
   std::string acknowledged = records_read(did.acknowledged, did.acknowledged_read, lost);
   if (const std::uint64_t dropped = impact.by_share_groups.lost; dropped > 0) {
-    if (lost == 0) acknowledged = fmt::format("{} records", did.acknowledged);
+    if (lost == 0) acknowledged = counted(did.acknowledged, "record");
     acknowledged += fmt::format("; share groups dropped {}", dropped);
   }
   rows.push_back({"acknowledged", std::move(acknowledged), true});
   if (did.sent_acks_0 > 0)
     rows.push_back({"sent, acks=0",
                     records_read(did.sent_acks_0, did.sent_acks_0_read, impact.acks_0.lost), true});
-  rows.push_back({"read", fmt::format("{} records in {} polls", did.records_read, did.ok_polls)});
+  rows.push_back({"read", fmt::format("{} in {}", counted(did.records_read, "record"),
+                                      counted(did.ok_polls, "poll"))});
   rows.push_back({std::string(faults_label), fmt::format("{}, {} of them during an operation",
                                                          did.faults, did.faults_overlapping)});
   if (!did.never_polled.empty()) rows.push_back({"never polled", first_names(did.never_polled, 8)});

@@ -92,8 +92,10 @@ checkers::Verdict to_verdict(const Result& result, bool tolerated) {
                             .failure = !tolerated,
                             .subject = result.object,
                             .sentence = result.text};
-  for (const WitnessOperation& operation : result.witness)
+  for (const WitnessOperation& operation : result.witness) {
+    if (operation.stuck) finding.offender = finding.witness.size();
     finding.witness.push_back(operation.source);
+  }
   verdict.findings.push_back(std::move(finding));
   verdict.counts.push_back({std::string(checkers::anomaly::not_linearizable), !tolerated, 1});
   return verdict;

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "base/names/printable.h"
 #include "cli/common/conclude.h"
@@ -293,11 +294,23 @@ Result<> assign_report_folders(const CheckOptions& options, std::vector<Job>& jo
     std::string name = std::filesystem::path(job.task.paths.front()).filename().string();
     if (const int number = ++taken[name]; number > 1) name += fmt::format("-{}", number);
     job.task.out = jobs.size() == 1 ? options.out : options.out + "/" + name;
-    job.task.command = replay_command(job.task, options);
+    job.task.options = replay_options(job.task, options);
     TRY(harness::check_output(job.task.out + "/report.html"));
-    // The old page is removed, because an unreadable history gets no new page to replace it.
-    harness::remove_output(job.task.out + "/report.html");
   }
+
+  std::set<std::filesystem::path> inputs;
+  std::error_code ignored;
+  for (const Job& job : jobs) {
+    for (const std::string& path : job.task.paths)
+      inputs.insert(std::filesystem::weakly_canonical(path, ignored));
+  }
+  for (const Job& job : jobs) {
+    const std::string page = job.task.out + "/report.html";
+    if (inputs.contains(std::filesystem::weakly_canonical(page, ignored)))
+      return Error(Errc::invalid_argument, page + " is to be checked; choose another folder");
+  }
+  // The old page is removed, because an unreadable history gets no new page to replace it.
+  for (const Job& job : jobs) harness::remove_output(job.task.out + "/report.html");
   return {};
 }
 

@@ -24,6 +24,7 @@
 #include "cli/histories/check_html.h"
 #include "cli/histories/check_report.h"
 #include "cli/histories/history_input.h"
+#include "cli/histories/replay_command.h"
 #include "cli/histories/saved_history.h"
 #include "reports/lanes_dot.h"
 #include "reports/linearizability_json.h"
@@ -64,7 +65,8 @@ class FileChecker {
       : task_(task), started_(std::chrono::steady_clock::now()) {}
 
   Result<FileReport> run() {
-    const std::unique_ptr<HistoryInput> input = TRY(HistoryInput::open(task_.paths, task_.format));
+    const std::unique_ptr<HistoryInput> input =
+        TRY(HistoryInput::open(task_.paths, task_.format, task_.out.empty() ? nullptr : &packer_));
     name_ = input->name();
     outcome_.format = to_string(input->format());
     const bool names_other_checker = task_.workload && task_.workload->kind != WorkloadKind::log;
@@ -93,7 +95,8 @@ class FileChecker {
 
     FileReport report = report_of(name_, outcome_, seconds());
     if (task_.out.empty()) return report;
-    const Result<> written = write_check_html(task_, outcome_, std::move(transcript_));
+    const Result<> written = write_check_html(task_, outcome_, std::move(transcript_),
+                                              packer_.json(portable_names(input->file_names())));
     if (!written) report.unwritten_page = written.error().detail;
     return report;
   }
@@ -386,6 +389,7 @@ class FileChecker {
   const std::chrono::steady_clock::time_point started_;
   CheckOutcome outcome_;
   Transcript transcript_;
+  HistoryPacker packer_;
   std::map<std::int32_t, std::string> process_names_;
   // If not empty, the reason why the verdict is `unknown` even without a finding.
   std::string doubt_;

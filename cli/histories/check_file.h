@@ -31,7 +31,7 @@ struct FileTask {
   bool allows_commands = false;
   bool picture = false;
   std::string out;      // The folder for the report, or empty to write no report.
-  std::string command;  // The command line that the report shows.
+  std::string options;  // Those of the report's replay command, each after a blank.
   bool show_progress = false;
 
   /// Returns the file name for messages, such as "a.jsonl" or "a.jsonl and 2 more".

@@ -4,8 +4,11 @@
 
 #include <algorithm>
 
+#include "base/names/counted.h"
 #include "checkers/formats/names.h"
+#include "cli/histories/replay_command.h"
 #include "harness/campaign/output_files.h"
+#include "harness/report/replay.h"
 #include "reports/html/group_timeline.h"
 #include "reports/html/report.h"
 #include "reports/html/summary_outcome.h"
@@ -20,6 +23,11 @@ bool changes_state(const formats::Event& event) {
   return std::ranges::any_of(event.value.items(), [&](const formats::Value& part) {
     return !part.items().empty() && !reads(formats::plain_text(part.items().front()));
   });
+}
+
+std::string lane_of(const formats::Event& event) {
+  if (!event.process_name.empty()) return std::string(event.process_name);
+  return event.process ? fmt::format("process {}", *event.process) : "clients";
 }
 
 std::string client_of(const formats::Event& event, const formats::Value& header) {
@@ -37,6 +45,62 @@ std::string client_of(const formats::Event& event, const formats::Value& header)
   return fmt::format("process {}", *event.process);
 }
 
+// Returns a text such as "0, 2–7".
+std::string offset_ranges(std::span<const std::int64_t> offsets) {
+  std::string text;
+  for (std::size_t i = 0; i < offsets.size(); ++i) {
+    const auto follows = [&](std::size_t at) {
+      return at > 0 && at < offsets.size() && offsets[at] - 1 == offsets[at - 1];
+    };
+    if (!follows(i)) text += fmt::format("{}{}", i == 0 ? "" : ", ", offsets[i]);
+    if (follows(i) && !follows(i + 1)) text += fmt::format("–{}", offsets[i]);
+  }
+  return text;
+}
+
+// The usual text of an operation lists its first records, which may all be of other partitions.
+void focus_on_subject(reports::Diagram& diagram, const checkers::LogHistory& history,
+                      std::uint32_t index) {
+  const checkers::LogOperation& done = history.operations[index];
+  reports::Operation& drawn = diagram.operations[index];
+  const bool is_plain =
+      done.kind == checkers::OperationKind::poll || done.kind == checkers::OperationKind::send;
+  if (!is_plain || drawn.subjects.size() < 2) return;
+
+  const std::span<const checkers::LogRecord> records = history.records_of(done);
+  std::vector<std::int64_t> offsets;
+  for (const checkers::LogRecord& record : records) {
+    if (history.partition_name(record.partition) != diagram.subject) continue;
+    if (record.offset < 0) return;
+    offsets.push_back(record.offset);
+  }
+  if (offsets.empty()) return;
+  drawn.text =
+      fmt::format("op {}: {}{} {} at {} {}, and {} elsewhere: {}", index,
+                  done.final_read ? "final " : "", to_string(done.kind), diagram.subject,
+                  offsets.size() == 1 ? "offset" : "offsets", offset_ranges(offsets),
+                  counted(records.size() - offsets.size(), "record"), to_string(done.told()));
+}
+
+// A page without room for its history names the files that its reader needs.
+std::string page_with_replay(const FileTask& task, reports::Summary summary,
+                             reports::Diagram diagram, std::string_view packed_history) {
+  if (!packed_history.empty()) {
+    summary.command = replay_command(task, {std::string(harness::report_file_name)});
+    std::string page = render_report(summary, diagram, packed_history);
+    if (page.size() < reports::report_bytes_limit) return page;
+  }
+
+  const std::vector<std::string> names = portable_names(task.paths);
+  summary.command = replay_command(task, names);
+  for (const std::string& name : names)
+    summary.settings.push_back(name == "-" ? "needs the history on stdin"
+                                           : "needs the file " + name);
+  diagram.omitted.emplace_back(
+      "The history is too large for this file. To replay the check, ask the author for it.");
+  return render_report(summary, diagram);
+}
+
 }  // namespace
 
 reports::Diagram diagram_of_log(const checkers::LogHistory& history,
@@ -47,7 +111,9 @@ reports::Diagram diagram_of_log(const checkers::LogHistory& history,
       history.operations,
       [](const checkers::LogOperation& done) { return done.completed != Time{}; });
   if (diagram.has_clock) diagram.faults = history.faults;
-  set_operations(diagram, reports::operations_of(history, diagram.has_clock), finding.witness);
+  set_operations(diagram, reports::operations_of(history, diagram.has_clock), finding.witness,
+                 finding.offender);
+  for (const std::uint32_t index : finding.witness) focus_on_subject(diagram, history, index);
   diagram.records = reports::record_trails(history, {}, {finding.witness, diagram.has_clock});
   diagram.group =
       reports::group_timeline(diagram, history, reports::group_of(finding), finding.subject.name);
@@ -85,10 +151,7 @@ Result<> Transcript::add(const formats::Event& event, const formats::EventReader
   }
 
   if (number == operations_.size()) {
-    operations_.push_back(
-        {.lane = event.process ? fmt::format("process {}", *event.process) : "clients",
-         .begin = now_,
-         .writes = changes_state(event)});
+    operations_.push_back({.lane = lane_of(event), .begin = now_, .writes = changes_state(event)});
     if (!event.key.is_nil()) operations_.back().subjects = {formats::plain_text(event.key)};
   }
 
@@ -142,28 +205,32 @@ void Transcript::count_faults(checkers::Vacuity& vacuity) const {
   }
 }
 
-reports::Diagram Transcript::diagram(std::span<const std::uint32_t> witness) && {
+reports::Diagram Transcript::diagram(const checkers::Finding& finding) && {
   std::vector<std::uint32_t> indices;
-  for (const std::uint32_t number : witness) {
-    if (saved_numbers_.contains(number)) indices.push_back(saved_numbers_.at(number));
-    if (saved_numbers_.empty() && number < operations_.size()) indices.push_back(number);
+  std::optional<std::size_t> offender;
+  for (std::size_t i = 0; i < finding.witness.size(); ++i) {
+    const std::uint32_t number = finding.witness[i];
+    if (saved_numbers_.empty() ? number >= operations_.size() : !saved_numbers_.contains(number))
+      continue;
+    if (i == finding.offender) offender = indices.size();
+    indices.push_back(saved_numbers_.empty() ? number : saved_numbers_.at(number));
   }
 
   reports::Diagram diagram{.has_clock = zero_.has_value(),
                            .faults = std::move(faults_).take(now_),
                            .subjects_title = "Keys"};
-  set_operations(diagram, std::move(operations_), indices);
+  set_operations(diagram, std::move(operations_), indices, offender);
   return diagram;
 }
 
 Result<> write_check_html(const FileTask& task, const CheckOutcome& check_outcome,
-                          Transcript transcript) {
+                          Transcript transcript, std::string_view packed_history) {
   const checkers::Verdict& verdict = check_outcome.verdict;
   const bool broken = !verdict.findings.empty() && verdict.findings.front().failure;
   const checkers::Finding finding = broken ? verdict.findings.front() : checkers::Finding();
 
   reports::Diagram diagram = check_outcome.history ? diagram_of_log(*check_outcome.history, finding)
-                                                   : std::move(transcript).diagram(finding.witness);
+                                                   : std::move(transcript).diagram(finding);
   diagram.cycle = finding.cycle;
   diagram.plots_waits = diagram.cycle.empty() && diagram.group.name.empty();
 
@@ -171,7 +238,6 @@ Result<> write_check_html(const FileTask& task, const CheckOutcome& check_outcom
                            .details = check_outcome.details,
                            .findings = findings_json_text(check_outcome),
                            .settings = {check_outcome.checker},
-                           .command = task.command,
                            .covered = reports::facts_of(check_rows(check_outcome))};
   const FileReport report = report_of(task.name(), check_outcome, 0);
   const reports::Part part = part_of_report(task.name(), report);
@@ -182,7 +248,9 @@ Result<> write_check_html(const FileTask& task, const CheckOutcome& check_outcom
   set_impact(summary, verdict.impact);
   summary.explanation.chain = witness_chain(diagram);
 
-  return harness::save_output(task.out + "/report.html", render_report(summary, diagram));
+  return harness::save_output(
+      task.out + "/report.html",
+      page_with_replay(task, std::move(summary), std::move(diagram), packed_history));
 }
 
 }  // namespace faultline::cli

@@ -27,7 +27,7 @@ class Transcript {
   void add_saved(const formats::Event& event, const formats::EventReader& reader);
   /// Requires: the events were added with add_saved().
   void count_faults(checkers::Vacuity& vacuity) const;
-  reports::Diagram diagram(std::span<const std::uint32_t> witness) &&;
+  reports::Diagram diagram(const checkers::Finding& finding) &&;
 
  private:
   void advance(const formats::Event& event);
@@ -47,9 +47,9 @@ class Transcript {
 reports::Diagram diagram_of_log(const checkers::LogHistory& history,
                                 const checkers::Finding& finding);
 
-/// Writes report.html into task.out. `transcript` is used if the history is not a log. Errors:
-/// io_error.
+/// Writes report.html into task.out. `transcript` is used if the history is not a log. The page
+/// embeds `packed_history`, which is empty if the history is too large. Errors: io_error.
 Result<> write_check_html(const FileTask& task, const CheckOutcome& check_outcome,
-                          Transcript transcript);
+                          Transcript transcript, std::string_view packed_history);
 
 }  // namespace faultline::cli

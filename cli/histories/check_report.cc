@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/names/counted.h"
 #include "base/names/printable.h"
 #include "reports/finding.h"
 #include "reports/json.h"
@@ -29,11 +30,13 @@ std::vector<reports::Row> tested_rows(const CheckOutcome& check_outcome) {
   if (check_outcome.history) return reports::vacuity_rows(did, check_outcome.verdict.impact);
   return {
       {"operations",
-       fmt::format("{} ({} that write, {} that only read): {} ok, {} failed, {} indefinite ({})",
-                   did.operations, did.sends, did.polls, did.ok, did.failed, did.indefinite,
-                   share(did.indefinite, did.operations))},
-      {"acknowledged",
-       fmt::format("{} writes; {} reads returned a result", did.acknowledged, did.ok_polls)},
+       fmt::format(
+           "{} ({} that write{}, {} that only read{}): {} ok, {} failed, {} indefinite ({})",
+           did.operations, did.sends, did.sends == 1 ? "s" : "", did.polls,
+           did.polls == 1 ? "s" : "", did.ok, did.failed, did.indefinite,
+           share(did.indefinite, did.operations))},
+      {"acknowledged", fmt::format("{}; {} returned a result", counted(did.acknowledged, "write"),
+                                   counted(did.ok_polls, "read"))},
       {"objects", std::to_string(did.partitions)},
       {"faults",
        fmt::format("{}, {} of them during an operation", did.faults, did.faults_overlapping)}};

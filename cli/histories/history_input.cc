@@ -8,11 +8,20 @@
 #include <cerrno>
 #include <cstring>
 
+#include "base/text.h"
 #include "checkers/clients/history_file.h"
 #include "checkers/formats/merged_reader.h"
 
 namespace faultline::cli {
 namespace {
+
+std::string name_of_path(const std::string& path) { return path == "-" ? "stdin" : path; }
+
+// A line of a log may begin with '<' too.
+bool is_page(std::string_view sample) {
+  constexpr std::string_view doctype = "<!doctype html";
+  return in_lower_case(sample.substr(0, doctype.size())) == doctype;
+}
 
 Result<std::size_t> read_chunk(std::FILE* file, std::span<char> span) {
   const std::size_t count = std::fread(span.data(), 1, span.size(), file);
@@ -50,13 +59,16 @@ std::string last_lines(std::FILE* file, std::uint64_t from) {
 }  // namespace
 
 Result<std::unique_ptr<HistoryInput>> HistoryInput::open(std::span<const std::string> paths,
-                                                         std::optional<formats::Format> format) {
+                                                         std::optional<formats::Format> format,
+                                                         HistoryPacker* packer) {
   std::unique_ptr<HistoryInput> result(new HistoryInput);
+  result->packer_ = packer;
   for (const std::string& path : paths) TRY(result->add(path));
 
   const formats::TextInput& first = *result->parts_.front().input;
-  result->name_ = first.name() + (paths.size() > 1 ? fmt::format(" and {} more", paths.size() - 1)
-                                                   : std::string());
+  result->name_ =
+      name_of_path(paths.front()) +
+      (paths.size() > 1 ? fmt::format(" and {} more", paths.size() - 1) : std::string());
   result->format_ = format ? *format : TRY(result->format_of(first));
 
   std::vector<formats::NamedReader> readers;
@@ -68,7 +80,7 @@ Result<std::unique_ptr<HistoryInput>> HistoryInput::open(std::span<const std::st
                          "have the same format",
                          to_string(own), first.name(), to_string(result->format_)));
     }
-    if (paths.size() > 1 && own == formats::Format::jsonl &&
+    if (result->parts_.size() > 1 && own == formats::Format::jsonl &&
         checkers::states_guarantees(part.input->window())) {
       return part.input->error(0,
                                "this is the whole history of a run, with its own guarantees, so it "
@@ -82,20 +94,55 @@ Result<std::unique_ptr<HistoryInput>> HistoryInput::open(std::span<const std::st
 }
 
 Result<> HistoryInput::add(const std::string& path) {
-  const std::string name = path == "-" ? "stdin" : path;
   std::FILE* file = path == "-" ? stdin : std::fopen(path.c_str(), "rb");
   if (file == nullptr)
     return Error(Errc::not_found, fmt::format("{}: {}", path, std::strerror(errno)));
 
+  Part part = TRY(open_part(file, name_of_path(path)));
+  if (is_page(part.input->window())) return add_report(*part.input);
+  add_part(std::move(part));
+  return {};
+}
+
+// The files become temporary ones, so that they are read exactly as the originals were.
+Result<> HistoryInput::add_report(formats::TextInput& page) {
+  const std::string& name = page.name();
+  while (!page.complete()) TRY(page.grow());
+  const Result<std::vector<UnpackedFile>> unpacked = history_in_report(page.window());
+  if (!unpacked) return Error(Errc::malformed, name + ": " + unpacked.error().detail);
+
+  for (const auto& [inner_name, content] : *unpacked) {
+    std::unique_ptr<std::FILE, CloseFile> copy(std::tmpfile());
+    if (!copy || std::fwrite(content.data(), 1, content.size(), copy.get()) != content.size() ||
+        std::fseek(copy.get(), 0, SEEK_SET) != 0)
+      return Error(Errc::io_error, fmt::format("{}: its history cannot be unpacked: {}", name,
+                                               std::strerror(errno)));
+    add_part(TRY(open_part(copy.release(), inner_name)));
+  }
+  return {};
+}
+
+// The sample may turn out to be a page, so it is packed only by add_part().
+Result<HistoryInput::Part> HistoryInput::open_part(std::FILE* file, const std::string& name) {
   Part part;
   part.file.reset(file);
   part.input = std::make_unique<formats::TextInput>(
-      [file](std::span<char> span) { return read_chunk(file, span); }, name);
+      [this, file, number = parts_.size()](std::span<char> span) {
+        Result<std::size_t> count = read_chunk(file, span);
+        if (count && packer_ != nullptr && number < parts_.size())
+          packer_->add(number, {span.data(), *count});
+        return count;
+      },
+      name);
   TRY(formats::load_sample(*part.input));
   if (part.input->window().empty()) return Error(Errc::malformed, name + ": the file is empty");
-  size_ += size_of(file);
+  return part;
+}
+
+void HistoryInput::add_part(Part part) {
+  if (packer_ != nullptr) packer_->add(parts_.size(), part.input->window());
+  size_ += size_of(part.file.get());
   parts_.push_back(std::move(part));
-  return {};
 }
 
 Result<formats::Format> HistoryInput::format_of(const formats::TextInput& input) const {
@@ -107,6 +154,12 @@ Result<formats::Format> HistoryInput::format_of(const formats::TextInput& input)
       0, fmt::format(
              "this looks like none of the known formats; if it is one of them, pass --format {}",
              names));
+}
+
+std::vector<std::string> HistoryInput::file_names() const {
+  std::vector<std::string> names;
+  for (const Part& part : parts_) names.push_back(part.input->name());
+  return names;
 }
 
 std::uint64_t HistoryInput::bytes_read() const {

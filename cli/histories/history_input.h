@@ -11,21 +11,25 @@
 #include <vector>
 
 #include "checkers/formats/workload.h"
+#include "cli/histories/packed_history.h"
 
 namespace faultline::cli {
 
 class HistoryInput {
  public:
   /// Opens `paths` ("-" is stdin). Several files belong to the clients of one run, and are read as
-  /// one history. If `format` is unset, it is detected from the files.
+  /// one history. If `format` is unset, it is detected from the files. A report of `check` stands
+  /// for the files that it contains. `packer` gets all that is read, and must outlive the result.
   ///
   /// Errors: not_found; malformed if a file is empty or has no known format, or if the files have
   /// different formats.
   static Result<std::unique_ptr<HistoryInput>> open(std::span<const std::string> paths,
-                                                    std::optional<formats::Format> format);
+                                                    std::optional<formats::Format> format,
+                                                    HistoryPacker* packer = nullptr);
 
   /// Returns a name such as "history.jsonl", "stdin" or "a.jsonl and 2 more".
   const std::string& name() const { return name_; }
+  std::vector<std::string> file_names() const;
   formats::Format format() const { return format_; }
   formats::EventReader& reader() { return *reader_; }
   std::uint64_t size_bytes() const { return size_; }  // Returns 0 if the size is unknown.
@@ -53,9 +57,13 @@ class HistoryInput {
 
   HistoryInput() = default;
   Result<> add(const std::string& path);
+  Result<> add_report(formats::TextInput& page);
+  Result<Part> open_part(std::FILE* file, const std::string& name);
+  void add_part(Part part);
   formats::Guess guess_of(const Part& part) const;
   Result<formats::Format> format_of(const formats::TextInput& input) const;
 
+  HistoryPacker* packer_ = nullptr;
   std::string name_;
   formats::Format format_ = formats::Format::jsonl;
   std::vector<Part> parts_;

@@ -12,9 +12,7 @@
 #include "base/names/printable.h"
 
 namespace faultline::cli {
-namespace {
 
-// Returns the base names, with as many folders as it takes to tell merged files apart.
 std::vector<std::string> portable_names(const std::vector<std::string>& paths) {
   const std::size_t distinct = std::set(paths.begin(), paths.end()).size();
   for (std::size_t depth = 1;; ++depth) {
@@ -34,6 +32,8 @@ std::vector<std::string> portable_names(const std::vector<std::string>& paths) {
   }
 }
 
+namespace {
+
 std::string workload_option(const formats::Workload& workload) {
   using formats::WorkloadKind;
   if (workload == formats::linearizable_set) return "--model linearizable-set";
@@ -44,13 +44,12 @@ std::string workload_option(const formats::Workload& workload) {
 
 }  // namespace
 
-std::string replay_command(const FileTask& task, const CheckOptions& options) {
-  std::vector<std::string> words{"faultline check"};
+std::string replay_options(const FileTask& task, const CheckOptions& options) {
+  std::vector<std::string> words{""};
   const auto add = [&](std::string_view option, std::string_view value) {
     words.push_back(fmt::format("{} {}", option, shell_word(value)));
   };
 
-  if (options.merge) words.emplace_back("--merge");
   if (task.format) add("--format", to_string(*task.format));
   if (task.workload) words.push_back(workload_option(*task.workload));
   if (task.is_level_given || task.level != FileTask().level)
@@ -61,10 +60,14 @@ std::string replay_command(const FileTask& task, const CheckOptions& options) {
   for (const std::string& requirement : options.required) add("--require", requirement);
   if (options.memory_bytes > 0) add("--memory", std::to_string(options.memory_bytes));
   if (options.timeout_ms > 0) add("--timeout", fmt::format("{}ms", options.timeout_ms));
-
-  for (const std::string& name : portable_names(task.paths))
-    words.push_back(shell_word(name.size() > 1 && name.starts_with('-') ? "./" + name : name));
   return fmt::format("{}", fmt::join(words, " "));
+}
+
+std::string replay_command(const FileTask& task, const std::vector<std::string>& files) {
+  std::string command = "faultline check";
+  for (const std::string& name : files)
+    command += " " + shell_word(name.size() > 1 && name.starts_with('-') ? "./" + name : name);
+  return command + (files.size() > 1 ? " --merge" : "") + task.options;
 }
 
 }  // namespace faultline::cli

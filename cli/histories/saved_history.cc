@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/names/counted.h"
 #include "base/names/printable.h"
 #include "base/stable_sort.h"
 #include "checkers/finding_list.h"
@@ -98,8 +99,9 @@ void describe_sessions(const coordination::History& history, CheckOutcome& outco
   did.sends += did.acknowledged;
   did.partitions = znodes.size();
   outcome.said.push_back(
-      {"sessions", fmt::format("{}, with {} watch events and {} writes under a lock",
-                               history.sessions.size(), events, history.guarded_writes.size())});
+      {"sessions", fmt::format("{}, with {} and {} under a lock", history.sessions.size(),
+                               counted(events, "watch event"),
+                               counted(history.guarded_writes.size(), "write"))});
   if (!history.has_true_clocks)
     outcome.not_checked.emplace_back("early expiry, because a server's clock was wrong");
 }

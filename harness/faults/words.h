@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/names/counted.h"
 #include "harness/scenario/scenario.h"
 
 namespace faultline::harness {
@@ -14,8 +15,7 @@ namespace faultline::harness {
 std::string spoken(std::string_view word);
 /// Formats a time such as "5.3 s", to the millisecond.
 std::string in_seconds(Duration time);
-/// Formats a count, as in "1 record" or "2 records".
-std::string counted(std::int64_t count, std::string_view noun);
+using faultline::counted;
 /// Formats a list, as in "a, b and c".
 std::string listed(const std::vector<std::string>& names);
 /// Formats the other end of a link, as named by a fault.

@@ -18,6 +18,7 @@
 #include "harness/report/run_diagram.h"
 #include "harness/report/run_summary.h"
 #include "harness/scenario/document.h"
+#include "harness/system.h"
 #include "harness/why/causal_chain.h"
 #include "reports/html/report.h"
 #include "reports/timeline.h"
@@ -57,15 +58,26 @@ void print_trace(std::ostream& file, const sim::RunLog& trace) {
   for (std::size_t i = 0; i < trace.records().size(); ++i) file << trace.format(i) << '\n';
 }
 
+bool runs_in_real_time(const Scenario& scenario) {
+  return !std::ranges::all_of(external_programs_of(scenario), &ExternalProgram::is_isolated);
+}
+
 std::string command_of_report(const Failure& failure) {
   if (!failure.command.empty()) return failure.command;
-  return replay_command(failure.program, std::string(report_file_name)) +
+  const bool in_real_time = runs_in_real_time(failure.scenario);
+  const std::string_view file = in_real_time ? reports::own_scenario_name : report_file_name;
+  return replay_command(failure.program, std::string(file)) +
+         (in_real_time ? fmt::format(" --seed {}", failure.seed) : "") +
          (failure.rule == failure::not_deterministic ? " --twice" : "") +
          (failure.scenario.real ? " --real" : "");
 }
 
 void add_replay(const Failure& failure, reports::Summary& summary) {
+  summary.in_real_time = runs_in_real_time(failure.scenario);
   summary.command = command_of_report(failure);
+  if (summary.in_real_time)
+    summary.settings.push_back(
+        fmt::format("needs your copy of the scenario as {}", reports::own_scenario_name));
   summary.settings.append_range(needs_of_replay(failure.scenario));
 }
 

@@ -8,11 +8,6 @@
 #include "reports/html/markup.h"
 
 namespace faultline::harness {
-namespace {
-
-std::string run_words(const std::string& file) { return " run " + path_word(file); }
-
-}  // namespace
 
 std::string path_word(const std::string& path) {
   return shell_quote(path.starts_with('-') ? "./" + path : path);
@@ -23,13 +18,15 @@ std::string installed_name(const std::string& program) {
 }
 
 std::string replay_command(const std::string& program, const std::string& file) {
-  return shell_quote(installed_name(program)) + run_words(file);
+  return shell_quote(installed_name(program)) + " run " + path_word(file);
 }
 
 std::string command_for_page_at(std::string command, const std::string& path) {
-  const std::string usual = run_words(std::string(report_file_name));
-  if (const std::size_t at = (command + " ").find(usual + " "); at != std::string::npos)
-    command.replace(at, usual.size(), run_words(path));
+  for (const std::string verb : {" run ", " check "}) {
+    const std::string usual = verb + std::string(report_file_name);
+    if (const std::size_t at = (command + " ").find(usual + " "); at != std::string::npos)
+      return command.replace(at, usual.size(), verb + path_word(path));
+  }
   return command;
 }
 

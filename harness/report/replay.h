@@ -25,7 +25,7 @@ std::string installed_name(const std::string& program);
 std::string replay_command(const std::string& program, const std::string& file);
 
 /// Returns the command of a report for a copy of the page at `path`. A command that does not name
-/// the page, such as that of `check`, is returned as it is.
+/// the page is returned as it is.
 std::string command_for_page_at(std::string command, const std::string& path);
 
 /// Names the programs and files that a replay takes from the reader's machine.

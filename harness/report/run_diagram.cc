@@ -98,7 +98,7 @@ void set_observers_aside(reports::Diagram& diagram, const NodeNames& observers) 
   std::vector<std::string> silenced;
   for (reports::Lane& lane : diagram.lanes) {
     const auto is_witness = [&](const reports::Operation& operation) {
-      return operation.offending && operation.lane == lane.name;
+      return operation.is_in_witness() && operation.lane == lane.name;
     };
     lane.observer = std::ranges::count(observers, lane.name) > 0 &&
                     std::ranges::none_of(diagram.operations, is_witness);
@@ -146,7 +146,7 @@ void complete(reports::Diagram& diagram, reports::Diagram captured, const Diagra
   const checkers::Finding finding = finding_to_report(failure, result);
   set_operations(diagram,
                  result.is_log ? reports::operations_of(result.history) : result.operations,
-                 finding.witness);
+                 finding.witness, finding.offender);
   diagram.cycle = finding.cycle;
   diagram.about = record.subject_of(finding.anomaly);
   note_omitted_steps(diagram, failure.explanation.chain, record.events);

@@ -90,9 +90,12 @@ std::vector<Operation> operations_of(const checkers::LogHistory& history, bool h
 }
 
 void set_operations(Diagram& diagram, std::vector<Operation> operations,
-                    std::span<const std::uint32_t> witness) {
-  for (const std::uint32_t index : witness.last(std::min(witness.size(), max_offending)))
-    operations.at(index).offending = true;
+                    std::span<const std::uint32_t> witness, std::optional<std::size_t> offender) {
+  for (std::size_t i = 0; i < witness.size(); ++i) {
+    if (i + max_offending < witness.size() && i != offender) continue;
+    Operation& operation = operations.at(witness[i]);
+    (offender && i != offender ? operation.supporting : operation.offending) = true;
+  }
   if (witness.size() > max_offending)
     diagram.omitted.push_back(
         fmt::format("Only the last {} of the {} operations that show the violation are marked.",
@@ -111,14 +114,27 @@ void set_operations(Diagram& diagram, std::vector<Operation> operations,
 }
 
 std::vector<Cause> witness_chain(const Diagram& diagram) {
+  const Operation* last = nullptr;
+  for (const Operation& operation : diagram.operations) {
+    if (operation.offending && (last == nullptr || operation.end >= last->end)) last = &operation;
+  }
+  if (last == nullptr) return {};
+
+  // An operation that outlasts the violation is a link from when it began.
+  const auto link = [&](const Operation& operation, Cause::Kind kind) {
+    const bool outlasts = operation.end > last->end;
+    const Time at = outlasts ? std::min(operation.begin, last->end) : operation.end;
+    return Cause{kind, at.time_since_epoch(), operation.lane, "",
+                 operation.lane + (outlasts ? " begins " : ", ") +
+                     shortened(operation.text, max_link_bytes)};
+  };
   std::vector<Cause> chain;
   for (const Operation& operation : diagram.operations) {
-    if (!operation.offending) continue;
-    chain.push_back({Cause::Kind::reaction, operation.end.time_since_epoch(), operation.lane, "",
-                     operation.lane + ", " + shortened(operation.text, max_link_bytes)});
+    if (operation.is_in_witness() && &operation != last)
+      chain.push_back(link(operation, Cause::Kind::reaction));
   }
   std::ranges::sort(chain, {}, &Cause::at);
-  if (!chain.empty()) chain.back().kind = Cause::Kind::violation;
+  chain.push_back(link(*last, Cause::Kind::violation));
   return chain;
 }
 
@@ -126,7 +142,7 @@ std::vector<Time> decisive_instants(const Diagram& diagram, std::span<const Caus
   std::set<Time> instants;
   for (const Cause& cause : chain) instants.emplace(cause.at);
   for (const Operation& operation : diagram.operations) {
-    if (operation.offending) instants.insert(operation.end);
+    if (operation.is_in_witness()) instants.insert(operation.end);
   }
   if (instants.empty()) instants.insert(diagram.end);
   return {instants.begin(), instants.end()};

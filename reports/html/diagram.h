@@ -67,10 +67,13 @@ struct Operation {
   std::vector<std::string> subjects{};
   bool writes = false;
   std::uint32_t records = 1;
-  bool offending = false;   // Whether the operation is part of the witness.
+  bool offending = false;   // Whether the finding blames the operation.
   std::string gist{};       // A label that is shorter than `text`. If it is empty, `text` is used.
   bool unanswered = false;  // Whether this is a write that asks for no acknowledgement (acks=0).
   bool final_read = false;  // The operation rereads a whole log, and is not part of the workload.
+  bool supporting = false;  // The operation is correct, and shows why another is offending.
+
+  bool is_in_witness() const { return offending || supporting; }
 };
 
 /// Something that happened on one lane in an instant.
@@ -203,15 +206,16 @@ struct Diagram {
 std::vector<Operation> operations_of(const checkers::LogHistory& history, bool has_clock = true);
 
 /// Adds the operations to the diagram, with a lane for each client, and extends its time range to
-/// cover them. `witness` holds indices into `operations`.
+/// cover them. `witness` holds indices into `operations`. `offender` is as in checkers::Finding.
 void set_operations(Diagram& diagram, std::vector<Operation> operations,
-                    std::span<const std::uint32_t> witness);
+                    std::span<const std::uint32_t> witness,
+                    std::optional<std::size_t> offender = {});
 
-/// Builds a causal chain from the offending operations, for a failure that has no other
+/// Builds a causal chain from the operations of the witness, for a failure that has no other
 /// explanation.
 std::vector<Cause> witness_chain(const Diagram& diagram);
 
-/// Returns the times of the chain's links and of the offending operations, ascending. If there are
+/// Returns the times of the chain's links and of the witness's operations, ascending. If there are
 /// none, returns the end of the run.
 std::vector<Time> decisive_instants(const Diagram& diagram, std::span<const Cause> chain);
 

@@ -250,7 +250,7 @@ class DiagramWriter {
     return distance_to(detailed_, it.sent, it.arrived.value_or(it.sent));
   }
   Duration distance(const Operation& it) const {
-    return it.offending ? -1ns : distance_to(detailed_, it.begin, it.end);
+    return it.is_in_witness() ? -1ns : distance_to(detailed_, it.begin, it.end);
   }
   Duration distance(const checkers::FaultInterval& it) const {
     return distance_to(detailed_, it.begin, it.end);
@@ -298,10 +298,12 @@ class DiagramWriter {
   }
 
   static Json of(const Operation& it) {
-    return {{"lane", it.lane},           {"begin", in_seconds(it.begin)},
-            {"end", in_seconds(it.end)}, {"text", shortened(it.text, max_text_bytes)},
-            {"gist", it.gist},           {"outcome", to_string(it.outcome)},
-            {"subjects", it.subjects},   {"offending", it.offending}};
+    Json json{{"lane", it.lane},           {"begin", in_seconds(it.begin)},
+              {"end", in_seconds(it.end)}, {"text", shortened(it.text, max_text_bytes)},
+              {"gist", it.gist},           {"outcome", to_string(it.outcome)},
+              {"subjects", it.subjects},   {"offending", it.offending}};
+    if (it.supporting) json["supporting"] = true;
+    return json;
   }
 
   static Json of(const Mark& it) {

@@ -13,12 +13,14 @@ namespace {
 constexpr std::size_t max_milestones = 8;
 constexpr std::size_t max_columns = 8;
 constexpr std::size_t line_bytes = 72;
+constexpr std::size_t row_bytes_max = 1000;
 // Pixels.
 constexpr int time_width = 100;
 constexpr int column_width = 92;
 constexpr int text_width = 570;
 constexpr int head_height = 40;
-constexpr int row_height = 40;
+constexpr int row_height = 40;  // With up to two lines.
+constexpr int line_height = 15;
 
 // The light colours are attributes, because mail programs drop style sheets.
 constexpr std::string_view dark_colours =
@@ -35,6 +37,22 @@ struct PictureRow {
   std::string_view colour = "#7a8597";
   std::string from{};  // The lane that an arrow comes from.
 };
+
+/// Breaks `text` into lines at blanks, and inside a word that is longer than a line.
+std::vector<std::string> picture_lines(std::string_view whole) {
+  const std::string bounded = shortened(whole, row_bytes_max);
+  std::string_view text = bounded;
+  std::vector<std::string> lines;
+  while (text.size() > line_bytes) {
+    const std::size_t blank = text.rfind(' ', line_bytes);
+    std::size_t end = std::min(blank, line_bytes);
+    while (end > 1 && (static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) --end;
+    lines.emplace_back(text.substr(0, end));
+    text.remove_prefix(end == blank ? end + 1 : end);
+  }
+  lines.emplace_back(text);
+  return lines;
+}
 
 /// Adds rows for the log's milestones, such as elections and ISR changes, that are closest to
 /// `instants`.
@@ -83,6 +101,11 @@ class Picture {
  public:
   Picture(const Diagram& diagram, std::span<const Cause> chain)
       : diagram_(diagram), rows_(picture_rows(diagram, chain)), links_(chain.size()) {
+    for (const PictureRow& row : rows_) {
+      const auto lines = static_cast<int>(picture_lines(row.text).size());
+      tops_.push_back(tops_.back() + row_height + line_height * std::max(lines - 2, 0));
+    }
+
     std::set<std::string> wanted;
     for (const PictureRow& row : rows_) wanted.insert({row.lane, row.from});
     for (const ReplicaState& state : diagram.log.states) {
@@ -112,14 +135,14 @@ class Picture {
 
     svg += bands();
     for (std::size_t i = 0; i < rows_.size(); ++i) {
-      const int y = top_of(i) + row_height / 2;
+      const int y = (top_of(i) + top_of(i + 1)) / 2;
       svg += "\n" + words(rows_[i], y) + dot(rows_[i], y);
     }
     return svg + "</svg>";
   }
 
  private:
-  static int top_of(std::size_t row) { return head_height + row_height * static_cast<int>(row); }
+  int top_of(std::size_t row) const { return tops_.at(row); }
   int text_left() const {
     return time_width + column_width * static_cast<int>(columns_.size()) + 36;
   }
@@ -162,18 +185,18 @@ class Picture {
     const std::string_view link_style =
         row.number == links_ ? R"( class="violation" fill="#cf2f27")" : "";
     const std::string_view style = row.number == 0 ? aside : link_style;
-    const auto line = [&](std::string_view text, int baseline) {
-      return fmt::format(R"(<text x="{}" y="{}"{}>{}</text>)", text_left(), baseline, style,
-                         markup(shortened(text, line_bytes)));
-    };
-
-    const std::string time =
+    std::string svg =
         fmt::format(R"(<text x="{}" y="{}" text-anchor="end" font-size="12"{}>{}</text>)",
                     time_width - 8, y + 4, aside, moment_text(diagram_, row.at));
-    const std::size_t gap = row.text.rfind(' ', line_bytes);
-    if (row.text.size() <= line_bytes || gap == std::string::npos)
-      return time + line(row.text, y + 4);
-    return time + line(row.text.substr(0, gap), y - 3) + line(row.text.substr(gap + 1), y + 12);
+
+    const std::vector<std::string> lines = picture_lines(row.text);
+    int baseline = y + 4 - line_height * (static_cast<int>(lines.size()) - 1) / 2;
+    for (const std::string& line : lines) {
+      svg += fmt::format(R"(<text x="{}" y="{}"{}>{}</text>)", text_left(), baseline, style,
+                         markup(line));
+      baseline += line_height;
+    }
+    return svg;
   }
 
   std::string dot(const PictureRow& row, int y) const {
@@ -197,6 +220,7 @@ class Picture {
   const Diagram& diagram_;
   const std::vector<PictureRow> rows_;
   const std::size_t links_;
+  std::vector<int> tops_{head_height};  // Of each row, and then the bottom of the last.
   std::vector<std::string> columns_;
 };
 

@@ -119,7 +119,8 @@ std::string_view tone_of(const Summary& summary) {
   return summary.impact.any() ? "affected" : "good";
 }
 
-std::string render_report(const Summary& summary, const Diagram& diagram) {
+std::string render_report(const Summary& summary, const Diagram& diagram,
+                          std::string_view history_json) {
   const std::vector<Cause>& chain = summary.explanation.chain;
   const auto shown = [](std::string_view text) { return markup(shortened(text, max_shown_bytes)); };
   const std::vector<CauseGroup>& groups = summary.explanation.groups;
@@ -132,10 +133,12 @@ std::string render_report(const Summary& summary, const Diagram& diagram) {
       {"tone", std::string(tone_of(summary))},
       {"anomaly", shown(summary.anomaly)},
       {"seed", summary.seed ? std::to_string(*summary.seed) : ""},
-      {"world", summary.is_real ? "real processes and real time: this run does not replay"
-                                : "simulated time, networks and disks"},
-      {"repeat", summary.is_real ? "To run the scenario again" : "To replay it"},
-      {"replays", summary.is_real || summary.scenario.empty() ? "" : "yes"},
+      {"world", summary.replays() ? "simulated time, networks and disks"
+                                  : "real processes and real time: this run does not replay"},
+      {"repeat", summary.replays() ? "To replay it" : "To run the scenario again"},
+      {"replays", summary.replays() && !summary.scenario.empty() ? "yes" : ""},
+      {"own_scenario", summary.in_real_time ? std::string(own_scenario_name) : ""},
+      {"packed", script_json(history_json)},
       {"headline", shown(summary.headline)},
       {"sentence", is_sentence_redundant ? "" : shown(summary.sentence)},
       {"caveat", shown(summary.caveat)},
@@ -194,6 +197,11 @@ Result<Summary> summary_in(std::string_view page) {
 
 Result<std::string_view> diagram_json_in(std::string_view page) {
   constexpr std::string_view open = R"(<script type="application/json" id="diagram-data">)";
+  return TRY(part_of_report(page, open, "</script>")).substr(open.size());
+}
+
+Result<std::string_view> history_json_in(std::string_view page) {
+  constexpr std::string_view open = R"(<script type="application/json" id="history-data">)";
   return TRY(part_of_report(page, open, "</script>")).substr(open.size());
 }
 

@@ -14,7 +14,12 @@
 
 namespace faultline::reports {
 
-std::string render_report(const Summary& summary, const Diagram& diagram);
+/// A report is smaller than this, so that it can be mailed.
+inline constexpr std::size_t report_bytes_limit = 5'000'000;
+
+/// `history_json` is the history that a report of `check` embeds for its replay, if any.
+std::string render_report(const Summary& summary, const Diagram& diagram,
+                          std::string_view history_json = {});
 
 /// Returns whether `text` is HTML rather than a scenario.
 bool is_html(std::string_view text);
@@ -22,6 +27,7 @@ bool is_html(std::string_view text);
 Result<Summary> summary_in(std::string_view page);
 Result<std::string> picture_in(std::string_view page);
 Result<std::string_view> diagram_json_in(std::string_view page);
+Result<std::string_view> history_json_in(std::string_view page);
 
 /// Returns the page with another command to replay it. Errors: malformed.
 Result<std::string> with_command(std::string page, const std::string& command);

@@ -128,8 +128,9 @@ std::string head_text(const Summary& summary, std::string_view prefix) {
   row("hash", summary.hash);
   row("verdict", verdict_text(summary.verdict, summary.impact) +
                      (summary.anomaly.empty() ? "" : ": " + summary.anomaly));
-  if (summary.is_real) row("real run", "real processes in real time, so this run does not replay");
-  row(summary.is_real ? "run again" : "replay", summary.command);
+  if (!summary.replays())
+    row("real run", "real processes in real time, so this run does not replay");
+  row(summary.replays() ? "replay" : "run again", summary.command);
   return text + "\n";
 }
 

@@ -31,6 +31,9 @@ struct ReadFiles {
   Facts hashes{};           // By absolute path.
 };
 
+/// The file into which the reader copies a scenario that a report may not run.
+inline constexpr std::string_view own_scenario_name = "own.toml";
+
 struct Summary {
   std::string name{};     // The scenario's name, or the file name of a history.
   std::string verdict{};  // "valid", "safety violated", "crashed"
@@ -66,6 +69,10 @@ struct Summary {
   Facts service{};  // The quality of service that the clients experienced.
   Facts covered{};
   FaultMatrix matrix{};  // Of the search that has found the failure.
+  /// Whether a program ran with `real_time`. That has no isolation, so a report may not start it.
+  bool in_real_time = false;
+
+  bool replays() const { return !is_real && !in_real_time; }
 };
 
 /// Returns the outcome that a stored verdict stands for, as in Summary and OutcomeCount. These

@@ -112,6 +112,7 @@ void list_fields(const JsonFields& field, Summary& it) {
   field("details", it.details)("scenario", it.scenario)("real", it.is_real);
   if (field.reading || it.life) field("life", it.life);
   if (field.reading || !it.read_files.hashes.empty()) field("read_files", it.read_files);
+  if (field.reading || it.in_real_time) field("real_time", it.in_real_time);
   if (it.is_real) field("scenario_as_run", it.scenario_as_run);
   if (field.reading || !it.matrix.rows.empty()) field("matrix", it.matrix);
 }

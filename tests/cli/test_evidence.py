@@ -1,5 +1,6 @@
 """Tests that the history and the logs of a failure that cannot be replayed are always kept."""
 
+import json
 import pathlib
 import subprocess
 import tomllib
@@ -118,6 +119,12 @@ def test_a_failure_in_real_time_is_kept(folder):
         assert report == f"run-report/{name}/report.html"
         assert "some words" in (folder / "run-report" / name / "logs/app-0.log").read_text()
     assert "does not replay" in faultline("run", "s.toml", "--twice", status=2).stderr
+
+    page = (folder / report).read_text()
+    assert "never runs this scenario from a report" in page and "simulated time," not in page
+    summary = json.loads((folder / report).with_suffix(".json").read_text())
+    (folder / "own.toml").write_text(summary["scenario"])
+    faultline(*summary["command"].split()[1:], status=1)
 
 
 @pytest.mark.port_9092

@@ -2,6 +2,8 @@
 names, and by the rules of axe-core."""
 
 import itertools
+import json
+import pathlib
 
 import pytest
 
@@ -17,7 +19,7 @@ from cli.sample_pages import (  # noqa: F401
     started_browser,
     until,
 )
-from support.program import ROOT
+from support.program import ROOT, faultline
 
 pytestmark = pytest.mark.ci
 
@@ -144,6 +146,41 @@ def test_long_names_stay_apart_and_show_in_full():
     tab_to("#group .picture")
     browser.press("n")
     assert browser.visible("#tooltip")[0].startswith(f"{TOPIC}-")
+
+
+@pytest.mark.parametrize("width", [1280, 640])
+def test_no_caption_is_cut(width):
+    browser.open(page("group"), width=width)
+    is_whole = """element.firstChild.scrollHeight <= element.firstChild.clientHeight &&
+        element.firstChild.getBoundingClientRect().bottom <= element.parentNode.getBoundingClientRect().bottom"""
+    for _ in range(3):
+        assert set(browser.visible("#diagram .caption", is_whole)) == {True}
+        browser.click("#show-all")
+        browser.click("#zoom-in")
+
+
+def test_a_stale_read_with_long_texts_is_told_in_full():
+    value = "the balance after a payment, " * 6
+    events = [
+        {"process": process, "type": kind, "f": f, "key": f"{TOPIC}-37", "value": value + end}
+        for process, (f, end) in enumerate([("write", "a"), ("write", "b"), ("read", "a")])
+        for kind in ("invoke", "ok")
+    ]
+    pathlib.Path("stale.json").write_text(json.dumps(events))
+    faultline("check", "stale.json", "--out", "stale", status=1)
+    browser.open("stale/report.html", scripts=False)
+    assert "".join(browser.visible("#picture .violation")).endswith('a": ok')
+
+    browser.open("stale/report.html")
+    assert browser.visible("#diagram .operation.offending", "element.thing.lane") == ["process 2"]
+    assert len(browser.visible("#diagram .operation.supporting")) == 2
+    assert browser.visible(".key.supporting")
+    assert "-37 " in browser.visible("#diagram .label.offending")[0]
+
+
+def test_a_narrow_window_has_all_columns_of_an_assessment():
+    browser.open(page("assessment"), width=640)
+    assert browser.visible("#scroller", "element.scrollWidth - element.clientWidth") == [0]
 
 
 def test_a_name_keeps_a_difference_in_any_place():

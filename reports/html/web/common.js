@@ -6,6 +6,8 @@
 const byId = id => document.getElementById(id);
 const run = JSON.parse(byId("diagram-data").textContent); // reports/html/diagram_json.cc
 const explanation = JSON.parse(byId("summary-data").textContent).explanation;
+/** @param {{offending: boolean, supporting?: boolean}} operation */
+const isInWitness = operation => operation.offending || Boolean(operation.supporting);
 const steps = explanation.chain.map((cause, index) => {
   const at = cause.at_ns / 1e9;
   const witness = run.operations.items.find(

@@ -88,7 +88,7 @@ function lanesOfTheTimeline(names, room) {
   const among = list => distinct(list).filter(name => names.includes(name));
   const needed = among([
     ...steps.map(step => step.node),
-    ...operations.items.filter(operation => operation.offending).map(operation => operation.lane),
+    ...operations.items.filter(isInWitness).map(operation => operation.lane),
     ...(log.quorum
       ? []
       : log.snapshots.items.flatMap(snapshot => snapshot.replicas.map(replica => replica.node))),
@@ -206,7 +206,7 @@ class SpaceTime {
       .sort(byName);
     const told = [
       run.subject,
-      ...run.operations.items.filter(it => it.offending).flatMap(it => it.subjects),
+      ...run.operations.items.filter(isInWitness).flatMap(it => it.subjects),
     ];
     const atFirst = subject => told.includes(subject) || !subjects.includes(run.subject);
     this.subjects = new Filter(run.subjectsTitle, subjects, atFirst, redraw);

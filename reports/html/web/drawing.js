@@ -23,6 +23,56 @@ function addLaneName(parent, name, style, y) {
   addName(parent, name, {class: `lane ${style}`, x: room, y: y + 4}, room, FONTS.lane);
 }
 
+const CAPTION = {narrowest: 108, widest: 280, lowest: 70, gap: 4, name: 150}; // In pixels.
+
+/** @typedef {{number: number, decisive: boolean, kind: string, text: string}} CaptionedStep */
+
+/**
+ * Where the captions would be too narrow to read, the decisive step and the last ones get theirs.
+ * @param {CaptionedStep[]} seen
+ * @param {number} room
+ */
+function captionsOf(seen, room) {
+  const byImportance = [...seen].sort(
+    (a, b) => Number(b.decisive) - Number(a.decisive) || b.number - a.number,
+  );
+  const captioned = byImportance.slice(0, Math.floor(room / CAPTION.narrowest));
+  return {captioned, width: Math.min(CAPTION.widest, room / captioned.length)};
+}
+
+/**
+ * @param {Element} parent
+ * @param {CaptionedStep} step
+ * @param {number} width
+ */
+function addCaption(parent, step, width) {
+  const caption = parent.appendChild(document.createElement("div"));
+  caption.className = `caption ${step.kind}${step.decisive ? " decisive" : ""}`;
+  add(add(caption, "p"), "b", {}, `${step.number}: `).after(
+    withShortNames(step.text, Math.max(width - 26, CAPTION.name), FONTS.label),
+  );
+  return caption;
+}
+
+const captionHeights = new Map(); // By the width of the diagram.
+
+/**
+ * The height of the longest caption when all steps are in view. It holds for every view, so the
+ * lanes stay in place while the reader pans.
+ * @param {number} room
+ */
+function captionHeight(room) {
+  if (!captionHeights.has(room)) {
+    const {width} = captionsOf(steps, room);
+    const probe = add(document.body, "div", {style: `width: ${width - CAPTION.gap}px`});
+    for (const step of steps) addCaption(probe, step, width);
+    const heights = [...probe.children].map(caption => caption.offsetHeight);
+    captionHeights.set(room, Math.max(CAPTION.lowest, ...heights));
+    probe.remove();
+  }
+  return captionHeights.get(room);
+}
+
 // One drawing of the space-time diagram. Positions come from time and lane. Labels are placed in
 // the order of their importance, and one that finds no free position is left to the tooltip.
 class Drawing {
@@ -38,7 +88,8 @@ class Drawing {
     });
     this.width = Math.max(svg.parentElement.clientWidth, NARROWEST);
     this.labels = new Labels(GUTTER, this.width);
-    this.top = steps.length ? 92 : 4;
+    this.captionHeight = captionHeight(this.width);
+    this.top = steps.length ? this.captionHeight + 22 : 4;
     this.bottom = this.top + 14;
     for (const lane of shown.lanes) {
       const bystander = shown.lanes.length > 4 && !steps.some(step => step.node === lane.name);
@@ -71,8 +122,8 @@ class Drawing {
     this.drawSteps(steps.filter(step => this.sees(step.at)));
     pieces.forEach(piece => this.drawMilestones(piece));
     faults.forEach(fault => this.drawFault(fault));
-    operations.forEach(operation => operation.offending && this.drawOperation(operation));
-    operations.forEach(operation => operation.offending || this.drawOperation(operation));
+    operations.forEach(operation => isInWitness(operation) && this.drawOperation(operation));
+    operations.forEach(operation => isInWitness(operation) || this.drawOperation(operation));
     marks.forEach(mark => mark.kind === "phase" && this.drawPhase(mark));
     this.shown.messages.filter(isLateCause).forEach(message => this.drawLateCause(message));
     pieces.forEach(piece => this.drawTraffic(piece));
@@ -141,12 +192,9 @@ class Drawing {
   }
 
   // Each link of the chain has a badge where it happened, and a thread from there to its sentence
-  // above the lanes. Where the sentences would be too narrow to read, the decisive step and the
-  // last ones get theirs.
+  // above the lanes.
   drawSteps(seen) {
-    const byImportance = [...seen].sort((a, b) => b.decisive - a.decisive || b.number - a.number);
-    const captioned = byImportance.slice(0, Math.floor(this.width / 108));
-    const width = Math.min(280, this.width / captioned.length);
+    const {captioned, width} = captionsOf(seen, this.width);
     let [free, remaining] = [0, captioned.length];
     seen.forEach((step, i) => {
       const y = this.rows.get(step.node) ?? this.top + 10;
@@ -164,17 +212,13 @@ class Drawing {
   }
 
   drawCaption(step, left, width, x, y) {
-    const box = add(this.frame, "foreignObject", {x: left + 2, y: 0, width: width - 4, height: 70});
-    const caption = box.appendChild(document.createElement("div"));
-    caption.className = `caption ${step.kind}${step.decisive ? " decisive" : ""}`;
-    caption.title = step.text;
-    add(add(caption, "p"), "b", {}, `${step.number}: `).after(
-      withShortNames(step.text, width - 26, FONTS.label),
-    );
-    const [foot, knee] = [clamp(x, left + 14, left + width - 14), (70 + this.top) / 2];
+    const height = this.captionHeight;
+    const box = {x: left + CAPTION.gap / 2, y: 0, width: width - CAPTION.gap, height};
+    addCaption(add(this.frame, "foreignObject", box), step, width).title = step.text;
+    const [foot, knee] = [clamp(x, left + 14, left + width - 14), (height + this.top) / 2];
     add(this.frame, "path", {
       class: `thread ${step.kind}`,
-      d: `M${foot} 70C${foot} ${knee} ${x} ${knee} ${x} ${this.top}V${y}`,
+      d: `M${foot} ${height}C${foot} ${knee} ${x} ${knee} ${x} ${this.top}V${y}`,
     });
   }
 
@@ -243,21 +287,24 @@ class Drawing {
   }
 
   drawOperation(operation) {
-    const {lane, begin, end, text, offending, outcome} = operation;
+    const {lane, begin, end, text, offending, supporting, outcome} = operation;
+    const role = (offending && "offending") || (supporting && "supporting");
     if (!this.sees(begin, end)) return;
     const {x, width} = this.inView(operation);
     const y = this.rows.get(lane);
-    const box = {x, y: y - 4, width: Math.max(width, offending ? 6 : 1), height: 8, rx: 2};
-    const layer = offending ? this.middle : this.back;
+    const box = {x, y: y - 4, width: Math.max(width, role ? 6 : 1), height: 8, rx: 2};
+    const layer = role ? this.middle : this.back;
     const bar = add(layer, "rect", {
-      class: `operation ${offending ? "offending" : outcome}`,
+      class: `operation ${role || outcome}`,
       ...box,
     });
     pinnable(bar, operation);
-    if (offending)
-      this.label(operation.gist || clipped(text, 52), "offending", x + width, [y + 22, y - 14]);
+    // Names are shortened first, because a cut would leave only the part that they all share.
+    /** @param {number} length */
+    const cut = length => clipped(withShortNames(text, 110, FONTS.minor), length);
+    if (role) this.label(operation.gist || cut(52), role, x + width, [y + 22, y - 14]);
     else if (width > 50 && !run.messages.items.length)
-      this.label(clipped(text, width / 5.6), "minor", x - 4, [y - 8]);
+      this.label(cut(width / 5.6), "minor", x - 4, [y - 8]);
   }
 
   // As many arrows as a stretch of time has room for: routine goes first. The others leave a tick

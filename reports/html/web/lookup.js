@@ -142,7 +142,12 @@ class Lookup {
       this.show(this.input.value.trim());
     });
     const [first] = trails.rows;
-    if (first) this.input.placeholder = `${first[1][0]} or ${trails.texts[first[0]]}@0`;
+    if (first) {
+      // A shortened name could not be typed, and an offset alone is looked up in all partitions.
+      const [value, partition] = [first[1][0], trails.texts[first[0]]];
+      const examples = [`${value} or ${partition}@0`, `${value} or 0`];
+      this.input.placeholder = fitting(examples, 200) ?? "a value, or an offset such as 0";
+    }
 
     const blamed = run.log.offsets.length ? `${run.log.name}@${run.log.offsets[0]}` : "";
     const button = /** @type {HTMLElement} */ (byId("lookup-blamed"));

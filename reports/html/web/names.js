@@ -99,7 +99,7 @@ function shortName(name, width, font = FONTS.plain) {
  * @param {Font} font
  */
 const withShortNames = (text, width, font) =>
-  text.replace(/[^\s,:']+/g, word =>
+  text.replace(/[^\s,:'@]+/g, word =>
     namesOfTheRun.has(word) ? shortName(word, width, font) : word,
   );
 

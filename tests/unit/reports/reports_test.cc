@@ -61,7 +61,7 @@ TEST_CASE("reports: the text lists each finding with its witness, and describes 
   CHECK(rows_text(vacuity_rows(verdict.vacuity, {})) ==
         "  operations    5 (2 sends, 3 polls): 4 ok, 0 failed, 1 indefinite (20.0 %)\n"
         "  acknowledged  2 records, 1 of them read (50.0 %)\n"
-        "  read          1 records in 2 polls\n"
+        "  read          1 record in 2 polls\n"
         "  faults        2, 0 of them during an operation\n"
         "  end not read  t-0\n");
 }
