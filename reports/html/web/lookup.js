@@ -144,9 +144,9 @@ class Lookup {
     const [first] = trails.rows;
     if (first) {
       // A shortened name could not be typed, and an offset alone is looked up in all partitions.
-      const [value, partition] = [first[1][0], trails.texts[first[0]]];
-      const examples = [`${value} or ${partition}@0`, `${value} or 0`];
-      this.input.placeholder = fitting(examples, 200) ?? "a value, or an offset such as 0";
+      const example = `${first[1][0]} or ${trails.texts[first[0]]}@0`;
+      const fits = textWidth(example, {size: 13, weight: 400}) < this.input.clientWidth - 20;
+      this.input.placeholder = fits ? example : "a value, or an offset such as 0";
     }
 
     const blamed = run.log.offsets.length ? `${run.log.name}@${run.log.offsets[0]}` : "";
