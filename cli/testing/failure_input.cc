@@ -32,8 +32,9 @@ Result<harness::Failure> failure_in_report(const FailureArgument& argument, cons
   const Result<reports::Summary> summary = reports::summary_in(page);
   if (!summary) return Error(Errc::invalid_argument, file + ": " + summary.error().detail);
   if (reports::history_json_in(page))
-    return Error(Errc::invalid_argument,
-                 file + ": this is the report of a history; pass it to `faultline check`");
+    return Error(
+        Errc::invalid_argument,
+        file + ": this report has no scenario, but a history; pass it to `faultline check`");
   if (summary->scenario.empty() || !summary->seed)
     return Error(
         Errc::invalid_argument,
