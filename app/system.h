@@ -41,6 +41,7 @@ class ApplicationSystem : public System,
   std::vector<std::string>* forbidden_rules(Scenario& scenario) const override {
     return cluster_.forbidden_rules(scenario);
   }
+  std::vector<const StepKind*> step_kinds() const override { return cluster_.step_kinds(); }
   void sample(SampledScenario& drawn) const override { cluster_.sample(drawn); }
   std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override {
     return cluster_.hosting().external_programs(scenario);

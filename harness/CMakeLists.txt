@@ -1,7 +1,7 @@
 # The general harness. Neither component may depend on broker/ or on systems/.
 faultline_component(harness
-  SUBFOLDERS . scenario faults run script
-  COLD scenario/*.cc script/*.cc run/control_run.cc run/property_commands.cc
+  SUBFOLDERS . scenario faults run script steps
+  COLD scenario/*.cc steps/*.cc script/*.cc run/control_run.cc run/property_commands.cc
   HOT scenario/document.cc scenario/fields.cc scenario/sampling.cc scenario/scenario.cc
     scenario/values.cc script/script.cc script/value.cc
   ALONE scenario/allowed_findings.cc

@@ -32,6 +32,8 @@ class Run;
 struct SampledScenario;
 struct RunOptions;
 struct RunResult;
+struct StepKind;
+class StepPerformer;
 
 /// The system in one run. The harness calls the phase functions in the order in which they are
 /// declared here (run/run.h).
@@ -46,6 +48,8 @@ class Deployment {
   virtual void start_workload() {}
   /// May run the world itself, for at most the scenario's duration. Returns: whether it has.
   virtual bool drive_workload() { return false; }
+  /// Returns what performs the steps of System::step_kinds() (steps/performer.h), if any.
+  virtual StepPerformer* step_performer() { return nullptr; }
   /// With [episodes], this is called before the first one and after each, when no fault is in
   /// force. It runs the world until the system serves its clients again. Returns: false if it does
   /// not, or if something has gone wrong. The workload then ends, and check() gives the verdict as
@@ -146,6 +150,8 @@ class System {
   virtual std::vector<std::string>* forbidden_rules(Scenario& /*scenario*/) const {
     return nullptr;
   }
+  /// Returns the operations and actions that a [[step]] may name (steps/performer.h).
+  virtual std::vector<const StepKind*> step_kinds() const { return {}; }
   /// Turns the ranges in the system's tables into the values for one seed.
   virtual void sample(SampledScenario& /*drawn*/) const {}
 

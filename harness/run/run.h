@@ -30,6 +30,8 @@
 
 namespace faultline::harness {
 
+class Driver;
+
 /// The options for observing a run. No listener changes the run.
 struct RunOptions {
   bool keep_trace = false;  // If true, every event is kept for first_divergence().
@@ -57,6 +59,8 @@ struct RunOptions {
 
   /// If set, this function is called in place of System::deploy().
   std::function<std::unique_ptr<Deployment>(Run& run)> deploy{};
+  /// If set, this function chooses the steps while the run goes on (steps/driver.h).
+  std::function<void(Driver& driver)> drive{};
   /// Called with true when a checker begins, and with false when it has ended. A checker has a
   /// limit of its own (Run::check_within_limit()), so a watchdog must leave it alone.
   std::function<void(bool is_checking)> on_checker{};

@@ -19,6 +19,7 @@
 #include "harness/faults/fault_kind.h"
 #include "harness/scenario/fields.h"
 #include "harness/scenario/property.h"
+#include "harness/scenario/step.h"
 
 namespace faultline::harness {
 
@@ -237,6 +238,7 @@ struct Scenario {
   Chaos chaos;
   Episodes episodes;
   std::vector<FaultSpec> faults;
+  std::vector<Step> steps;
   /// If set, the scenario is a saved failure, which Targeting::retargeted() adapts to a changed
   /// program. It is the time of the request that triggered the first fault.
   std::optional<Duration> retarget_from;

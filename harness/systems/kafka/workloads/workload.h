@@ -27,6 +27,8 @@ class OmissionList;
 class RecentWork;
 class ScenarioClients;
 class RetryingAdmin;
+class StepPerformer;
+struct StepKind;
 
 /// A run is vacuous unless something has happened often enough.
 struct Minimum {
@@ -64,6 +66,8 @@ class Workload {
   virtual void start() {}
   /// Returns true after it has run the world for as long as the workload phase is to last.
   virtual bool drive() { return false; }
+  /// Returns what performs the steps of this kind, if they are its own.
+  virtual StepPerformer* performer_of(const StepKind& /*kind*/) { return nullptr; }
   /// Returns whether its clients have recovered from an episode of faults.
   virtual bool has_recovered(const RecentWork& /*work*/) const { return true; }
   /// A fault is about to end the process of any node.
