@@ -53,6 +53,7 @@ Node::Node(Kernel& kernel, FiberStackPool& stacks, Ring<Node*>& ready, Internet&
       trace_(kernel, host.id),
       buggify_(kernel, host.id, host.node_name),
       secrets_(kernel.random.child("secrets").stream(host.node_name)),
+      jobs_(clock_, kernel.random.child("jobs").stream(host.node_name)),
       schedule_(kernel.random.child("schedule").stream(host.node_name)) {
   if (kernel.options.random_schedule) set_schedule(&schedule_);
 }
@@ -68,8 +69,8 @@ void Node::start() {
   const RandomSource own = kernel_.random.child("node")
                                .child(host_.node_name)
                                .child("start " + std::to_string(incarnation_));
-  env_ =
-      std::make_unique<Env>(Env{clock_, network_, disk_, own, *this, trace_, buggify_, secrets_});
+  env_ = std::make_unique<Env>(
+      Env{clock_, network_, disk_, own, *this, trace_, buggify_, secrets_, jobs_});
 
   disk_.process_starts();
   network_.process_starts(*this, clock_, trace_);

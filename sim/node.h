@@ -18,6 +18,7 @@
 #include "runtime/env.h"
 #include "sim/clock.h"
 #include "sim/disk/disk.h"
+#include "sim/jobs.h"
 #include "sim/kernel.h"
 #include "sim/network/internet.h"
 #include "sim/network/sockets.h"
@@ -134,6 +135,7 @@ class Node final : public Tasks {
   NodeTrace trace_;
   NodeBuggify buggify_;
   NodeSecrets secrets_;
+  SimJobs jobs_;
   RandomStream schedule_;
   std::unique_ptr<Env> env_;
   State state_ = State::stopped;

@@ -15,7 +15,8 @@ constexpr TracePoint directory_formatted{"node.directory_formatted", TraceLevel:
 constexpr Duration directory_watch_pause = 1s;
 
 Env with_disk(const Env& env, Disk& disk) {
-  return {env.clock, env.network, disk, env.random, env.tasks, env.trace, env.buggify, env.secrets};
+  return {env.clock, env.network, disk,        env.random, env.tasks,
+          env.trace, env.buggify, env.secrets, env.jobs};
 }
 
 /// A directory's disk and its space reserve.

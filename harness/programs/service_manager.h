@@ -46,7 +46,8 @@ std::string how_it_ended(const ProgramStart& start);
 
 /// Returns: `env` with another network.
 inline Env with_network(const Env& env, Network& network) {
-  return {env.clock, network, env.disk, env.random, env.tasks, env.trace, env.buggify, env.secrets};
+  return {env.clock, network,     env.disk,    env.random, env.tasks,
+          env.trace, env.buggify, env.secrets, env.jobs};
 }
 
 /// Returns text such as "exited with status 1" or "died of signal 9 (Killed)".

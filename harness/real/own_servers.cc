@@ -188,8 +188,8 @@ Result<> serve_own_server(const Scenario& scenario, std::uint64_t seed, const st
                   .sentence = name + " connects to " + to_string(peer) +
                               ", but a real server can reach only servers"});
     });
-    Env env{real.clock, network,    real.disk,    real.random,
-            real.tasks, real.trace, real.buggify, real.secrets};
+    Env env{real.clock, network,      real.disk,    real.random, real.tasks,
+            real.trace, real.buggify, real.secrets, real.jobs};
 
     TaskGroup tasks(env.tasks);
     tasks.spawn("roles", [&, roles = roles_in(*deployment, run), status = status_in(*deployment)] {

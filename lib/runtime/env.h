@@ -50,6 +50,8 @@ class Secrets {
   virtual Result<std::string> read_file(const std::string& path) = 0;
 };
 
+class Jobs;
+
 struct Env {
   Clock& clock;
   Network& network;
@@ -59,6 +61,7 @@ struct Env {
   Trace& trace;
   Buggify& buggify;
   Secrets& secrets;
+  Jobs& jobs;  // See runtime/jobs.h.
 };
 
 }  // namespace faultline

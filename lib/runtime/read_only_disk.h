@@ -17,8 +17,8 @@ class ReadOnlyDisk final : public Disk {
 
   /// Returns `env` with this disk in place of its own.
   Env in(const Env& env) {
-    return {env.clock, env.network, *this,       env.random,
-            env.tasks, env.trace,   env.buggify, env.secrets};
+    return {env.clock, env.network, *this,       env.random, env.tasks,
+            env.trace, env.buggify, env.secrets, env.jobs};
   }
 
   Result<std::unique_ptr<File>> open(std::string_view path, OpenMode mode, Time deadline) override {

@@ -219,8 +219,8 @@ Result<> run_server(Env& env, const ServerConfig& config, Event& stop,
   DiskBudget budget;
   DiskReserve reserve(env, config.disk_reserve_bytes, disk_timeout);
   ReservingDisk disk(env.disk, reserve);
-  Env reserving{env.clock, env.network, disk,        env.random,
-                env.tasks, env.trace,   env.buggify, env.secrets};
+  Env reserving{env.clock, env.network, disk,        env.random, env.tasks,
+                env.trace, env.buggify, env.secrets, env.jobs};
   TRY(reserve.open(budget, stop));
 
   Parts parts(env.tasks);

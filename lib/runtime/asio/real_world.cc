@@ -14,6 +14,7 @@
 #include "runtime/asio/reactor.h"
 #include "runtime/asio/real_clock.h"
 #include "runtime/asio/real_disk.h"
+#include "runtime/asio/real_jobs.h"
 #include "runtime/asio/real_network.h"
 #include "runtime/asio/real_secrets.h"
 #include "runtime/asio/real_trace.h"
@@ -58,6 +59,7 @@ struct RealWorld::Parts {
   std::vector<std::unique_ptr<RealDisk>> further_disks;
   std::vector<std::unique_ptr<DiskLanes>> further_lanes;
   std::unique_ptr<RealNetwork> network;
+  std::unique_ptr<RealJobs> jobs;
   RealClock clock;
   NeverBuggify buggify;
   RealSecrets secrets;
@@ -85,10 +87,12 @@ Result<std::unique_ptr<RealWorld>> RealWorld::open(RealOptions options) {
   parts->disk = TRY(RealDisk::open(options.data_directory, *parts->lanes));
   parts->network = std::make_unique<RealNetwork>(*parts->reactor, *parts->completions, parts->clock,
                                                  *parts->trace);
+  parts->jobs =
+      std::make_unique<RealJobs>(*parts->completions, std::thread::hardware_concurrency());
 
   parts->env = std::make_unique<Env>(Env{parts->clock, *parts->network, *parts->disk,
                                          RandomSource(seed), parts->reactor->tasks(), *parts->trace,
-                                         parts->buggify, parts->secrets});
+                                         parts->buggify, parts->secrets, *parts->jobs});
   return std::unique_ptr<RealWorld>(new RealWorld(std::move(parts)));
 }
 

@@ -37,7 +37,8 @@ PeerPort::PeerPort(Env& env, const ServerConfig& config, const Replica& replica)
     : env_(env),
       config_(config),
       handshake_env_{env.clock, env.network, env.disk,    env.random.child("peer port"),
-                     env.tasks, env.trace,   env.buggify, env.secrets},
+                     env.tasks, env.trace,   env.buggify, env.secrets,
+                     env.jobs},
       authenticator_(handshake_env_, config.id, config.cluster_key),
       members_(env, config, replica),
       tasks_(env.tasks) {}

@@ -165,8 +165,8 @@ Result<> BrokerHost::mount_second_disk(Env& env) {
   TRY(create_directories(env.disk, second_root(), after(env.clock.now(), timeout)));
   if (second_disks_lost_ == 0) return {};
   SecondDisk disk(env.disk, second_root(), second_failed_);
-  Env second_env{env.clock, env.network, disk,        env.random,
-                 env.tasks, env.trace,   env.buggify, env.secrets};
+  Env second_env{env.clock, env.network, disk,        env.random, env.tasks,
+                 env.trace, env.buggify, env.secrets, env.jobs};
   StorageFormat format = *server_.format;
   format.directory_id = Uuid::of(second_disks_lost_, incarnation_);
   format.holds_metadata = false;

@@ -145,8 +145,8 @@ TEST_CASE("data directory: a malformed topic id or placement note is ignored") {
 TEST_CASE("data directory: a file that the broker may not open does not count as lost") {
   on_a_node([](sim::World&, sim::NodeId, Env& node) {
     ScriptedDisk disk;
-    Env env{node.clock, node.network, disk,         node.random,
-            node.tasks, node.trace,   node.buggify, node.secrets};
+    Env env{node.clock, node.network, disk,         node.random, node.tasks,
+            node.trace, node.buggify, node.secrets, node.jobs};
     for (const Errc code : {Errc::permission_denied, Errc::too_large}) {
       const Errc expected = code == Errc::too_large ? Errc::none : code;
       disk.fail_next(DiskCall::open, code);
