@@ -112,7 +112,7 @@ Step Shard::begin_step() {
           .image = host_.image,
           .random = random_,
           .base_offset = partition_->log_end_offset(),
-          .trusted_wall_ms = partition_->log().wall_ms(),
+          .trusted_wall_ms = partition_->edit_log()->wall_ms(),
           .cause = kind_.observed ? std::optional(StepCause()) : std::nullopt};
 }
 

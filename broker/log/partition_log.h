@@ -347,6 +347,8 @@ class PartitionLog {
   /// sync only if the old settings allowed that too.
   Result<> configure(const LogConfig& config);
 
+  /// Returns whether work is under way on the log's own fibers.
+  bool has_fibers() const { return tasks_.size() > 0; }
   bool fenced() const { return fence_.has_value(); }
   /// Returns why the log is fenced: `corrupt` if a truncation found damage, otherwise `io_error`.
   /// Every later call fails with the same error.

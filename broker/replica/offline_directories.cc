@@ -29,7 +29,7 @@ void Replicas::take_offline(const TopicIdPartition& id, Slot& slot) {
   }
   if (slot.partition != nullptr) {
     slot.partition->end_role();
-    slot.leaving = std::exchange(slot.partition, nullptr);
+    withdraw(slot);
   }
 
   slot.offline = true;

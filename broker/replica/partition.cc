@@ -43,7 +43,8 @@ Partition::Partition(PartitionHost& host, Uuid topic_id, TopicPartition name,
       topic_partition_(std::move(name)),
       name_(to_string(topic_partition_)),
       config_(config),
-      log_(std::move(log)),
+      mark_(host.journal, id()),
+      log_(std::move(log), mark_),
       high_watermark_(log_->noted_high_watermark()),
       watched_start_(log_->log_start()),
       repairs_([this] { host_.repair(*this); }, progress_),
@@ -60,25 +61,25 @@ Partition::Partition(PartitionHost& host, Uuid topic_id, TopicPartition name,
 
 // The log may still make progress while the tasks end, so it must stop calling this object.
 Partition::~Partition() {
-  role_.emplace<Idle>();
+  role_.edit().emplace<Idle>();
   log_->on_progress({});
   log_->on_written({});
   log_->on_synced({});
 }
 
 const replication::Leader* Partition::leading() const {
-  const auto* role = std::get_if<LeaderRole>(&role_);
+  const auto* role = std::get_if<LeaderRole>(&*role_);
   return role == nullptr ? nullptr : &role->rules;
 }
 
 const replication::Follower* Partition::following() const {
-  const auto* role = std::get_if<FollowerRole>(&role_);
+  const auto* role = std::get_if<FollowerRole>(&*role_);
   return role == nullptr ? nullptr : &role->rules();
 }
 
 BrokerId Partition::leader() const {
   if (leads()) return host_.self;
-  const auto* role = std::get_if<FollowerRole>(&role_);
+  const auto* role = std::get_if<FollowerRole>(&*role_);
   return role == nullptr ? replication::no_broker : role->leader();
 }
 
@@ -101,7 +102,7 @@ Outcome<> Partition::check_leader_epoch(std::int32_t leader_epoch, ReadFrom from
   bool serves = false;
   switch (from) {
     case ReadFrom::leader: serves = leads(); break;
-    case ReadFrom::any_replica: serves = !std::holds_alternative<Idle>(role_); break;
+    case ReadFrom::any_replica: serves = !std::holds_alternative<Idle>(*role_); break;
     case ReadFrom::any_log: serves = !retired_ && !being_cut_; break;
   }
   if (!serves) return ApiError(ErrorCode::not_leader_or_follower);
@@ -144,7 +145,7 @@ void Partition::on_log_progress() {
     host_.log_failed(*this);
   }
 
-  if (auto* role = std::get_if<LeaderRole>(&role_)) {
+  if (auto* role = std::get_if<LeaderRole>(&role_.edit())) {
     note_taken_back();
     const replication::LeaderEffects effects =
         role->rules.log_moved(leader_log(), host_.env.clock.now());

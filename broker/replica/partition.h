@@ -38,6 +38,7 @@
 #include "broker/protocol/messages/fetch.h"
 #include "broker/protocol/outcome.h"
 #include "broker/replica/batch_checker.h"
+#include "broker/replica/change_journal.h"
 #include "broker/replica/follower_role.h"
 #include "broker/replica/limit_refusals.h"
 #include "broker/replica/record_search.h"
@@ -190,6 +191,8 @@ struct PartitionHost {
   /// Serializes searches by timestamp, because each search keeps a whole decompressed batch in
   /// memory.
   Mutex searching{};
+  /// It is shared so that an observer can tell it from the journal of a later process.
+  std::shared_ptr<ChangeJournal> journal = std::make_shared<ChangeJournal>();
 };
 
 class Partition final : public std::enable_shared_from_this<Partition> {
@@ -226,8 +229,13 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   std::int64_t high_watermark() const;
   std::int64_t last_stable_offset() const { return log_->last_stable_offset(high_watermark()); }
   std::int64_t log_end_offset() const { return log_->log_end(); }
-  PartitionLog& log() { return *log_; }
   const PartitionLog& log() const { return *log_; }
+  Edit<PartitionLog> edit_log() { return log_.edit(); }
+  /// Returns whether a fiber is inside this replica, and may change it without a new mark in the
+  /// ChangeJournal.
+  bool is_at_work() const {
+    return mark_.is_being_edited() || tasks_.size() > 0 || log_->has_fibers();
+  }
 
   /// Checks that a client's `leader_epoch` is current (KIP-320). With -1, only this replica's role
   /// is checked.
@@ -503,8 +511,9 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   // These members change, and exist only in memory.
   TopicConfig config_;
   bool configured_ = false;
-  std::unique_ptr<PartitionLog> log_;
-  std::variant<Idle, LeaderRole, FollowerRole> role_;
+  ChangeJournal::Mark mark_;
+  MarkedPointer<PartitionLog> log_;
+  Marked<std::variant<Idle, LeaderRole, FollowerRole>> role_{mark_};
   std::int64_t high_watermark_;   // The high watermark while the replica has no role.
   std::int64_t watched_start_;    // The log start when consumers were last woken.
   Time flush_due_ = no_deadline;  // The time when flush.ms requires the next sync.

@@ -25,13 +25,14 @@ Compactor Partition::compactor() {
     if (bug(bugs::compaction_past_last_stable)) return high_watermark();
     return log_->last_stable_offset(high_watermark());
   };
-  return Compactor(*log_,
+  return Compactor(*log_.edit(),
                    {.stable_end = stable_end, .may_purge = [this] { return !is_being_copied(); }});
 }
 
 Result<> Partition::compact(const CompactorBudget& budget) {
+  const Edit<PartitionLog> log = log_.edit();
   Result<> done = compactor().run(budget, compaction_progress_);
-  if (!done && log_->has_damage()) repairs_.start();
+  if (!done && log->has_damage()) repairs_.start();
   return done;
 }
 
@@ -52,7 +53,7 @@ bool Partition::is_being_copied() const {
 bool Partition::must_start_over(const replication::FollowerFetch& fetch,
                                 const std::vector<Slice>& batches) {
   if (bug(bugs::follower_misses_tombstone)) return false;
-  auto& role = std::get<LeaderRole>(role_);
+  auto& role = std::get<LeaderRole>(role_.edit());
   if (fetch.fetch_offset == fetch.log_start)
     role.empty_at_purge[fetch.replica] = log_->times_purged();
 

@@ -70,17 +70,17 @@ replication::FetchResult to_fetch_result(const PartitionResponse& response) {
 }  // namespace
 
 Time Partition::fetch_due(BrokerId leader) const {
-  const auto* role = std::get_if<FollowerRole>(&role_);
+  const auto* role = std::get_if<FollowerRole>(&*role_);
   return role != nullptr && role->leader() == leader ? role->fetch_due() : no_deadline;
 }
 
 bool Partition::waits_for_disk(BrokerId leader) const {
-  const auto* role = std::get_if<FollowerRole>(&role_);
+  const auto* role = std::get_if<FollowerRole>(&*role_);
   return role != nullptr && role->leader() == leader && role->waits_for_disk();
 }
 
 bool Partition::lacks_committed() const {
-  const auto* role = std::get_if<FollowerRole>(&role_);
+  const auto* role = std::get_if<FollowerRole>(&*role_);
   return role != nullptr && role->lacks_committed(log_->log_end());
 }
 
@@ -89,7 +89,7 @@ replication::FetchPosition Partition::fetch_position() const {
 }
 
 void Partition::fetch_failed(const replication::FetchPosition& asked) {
-  auto* role = std::get_if<FollowerRole>(&role_);
+  auto* role = std::get_if<FollowerRole>(&role_.edit());
   if (role != nullptr && role->rules().leader_epoch() == asked.leader_epoch) pause(*role);
 }
 
@@ -98,16 +98,17 @@ void Partition::pause(FollowerRole& role) {
 }
 
 void Partition::tell_may_fetch() {
-  if (auto* role = std::get_if<FollowerRole>(&role_)) host_.may_fetch(*this, role->leader());
+  if (auto* role = std::get_if<FollowerRole>(&role_.edit())) host_.may_fetch(*this, role->leader());
 }
 
 void Partition::tell_fetch_changed() {
-  if (auto* role = std::get_if<FollowerRole>(&role_)) host_.fetch_changed(*this, role->leader());
+  if (auto* role = std::get_if<FollowerRole>(&role_.edit()))
+    host_.fetch_changed(*this, role->leader());
 }
 
 void Partition::fetched(const replication::FetchPosition& asked,
                         const PartitionResponse& response) {
-  auto* role = std::get_if<FollowerRole>(&role_);
+  auto* role = std::get_if<FollowerRole>(&role_.edit());
   // A response that arrives while records are being stored or the log is being truncated belongs to
   // an earlier role. That role may have had the same leader or a different leader.
   if (role == nullptr || !role->fetching()) return;
@@ -151,7 +152,7 @@ void Partition::store(FollowerRole& role, const PartitionResponse& response) {
 // Once the fetched records are stored, advances the follower's high watermark and allows the next
 // fetch. Runs whenever the log has made progress.
 void Partition::note_stored() {
-  auto* role = std::get_if<FollowerRole>(&role_);
+  auto* role = std::get_if<FollowerRole>(&role_.edit());
   if (role == nullptr) return;
   if (role->was_taken_back(*log_)) host_.cannot_write(*this);
   if (!role->check_stored(*log_, host_.env.clock.now(), host_.fetch_backoff)) return;
@@ -180,7 +181,7 @@ void Partition::note_watermark(std::int64_t watermark, bool was_cut) {
 }
 
 void Partition::cut(std::int64_t offset, bool start_over) {
-  auto& role = std::get<FollowerRole>(role_);
+  auto& role = std::get<FollowerRole>(role_.edit());
   role.begin_cut();
   tasks_.spawn("partition.cut", [this, offset, start_over, epoch = role.rules().leader_epoch()] {
     const Result<> done = cut_log(offset, start_over, epoch);
@@ -231,7 +232,7 @@ Result<> Partition::cut_log(std::int64_t offset, bool start_over, std::int32_t e
   high_watermark_ = std::min(high_watermark_, end);
   emit_event(host_.env.trace, CutFinished{name_, end});
 
-  auto* role = std::get_if<FollowerRole>(&role_);
+  auto* role = std::get_if<FollowerRole>(&role_.edit());
   if (role == nullptr || role->rules().leader_epoch() != epoch) return done;
   role->rules().truncated(end);
   note_watermark(role->rules().high_watermark(), done.has_value());

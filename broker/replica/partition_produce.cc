@@ -199,7 +199,7 @@ bool Partition::may_lack_first_batch() const {
   if (!host_.awaits_first_batches) return false;
   if (log_->log_end() == 0) return true;
 
-  const auto& role = std::get<LeaderRole>(role_);
+  const auto& role = std::get<LeaderRole>(*role_);
   const bool may_have_predecessor =
       role.rules.leader_epoch() > 0 && !role.rules.followers().empty();
   return may_have_predecessor && host_.env.clock.now() - role.since < client_request_timeout;

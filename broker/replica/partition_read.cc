@@ -208,7 +208,7 @@ void Partition::note_fetch(const ReplicaFetch& fetch, replication::ReadOutcome o
   // This may be a delayed fetch with an older position. The follower's session must then report the
   // current position again.
   watchers_.ring_for(fetch.follower.replica);
-  auto& rules = std::get<LeaderRole>(role_).rules;
+  auto& rules = std::get<LeaderRole>(role_.edit()).rules;
   const auto log_start = [&] { return rules.followers().at(fetch.follower.replica).log_start(); };
   const std::optional<std::int64_t> before = log_start();
   take(rules.fetched(fetch.follower, outcome, leader_log(), host_.env.clock.now()));
@@ -221,19 +221,19 @@ bool Partition::is_at_rest(const replication::FollowerFetch& fetch) const {
 }
 
 void Partition::rested_until(const replication::FollowerFetch& fetch, Time at) {
-  if (auto* role = std::get_if<LeaderRole>(&role_)) role->rules.rested_until(fetch, at);
+  if (auto* role = std::get_if<LeaderRole>(&role_.edit())) role->rules.rested_until(fetch, at);
 }
 
 void Partition::note_bounds_sent(BrokerId follower, std::int64_t high_watermark,
                                  std::int64_t log_start) {
-  if (auto* role = std::get_if<LeaderRole>(&role_))
+  if (auto* role = std::get_if<LeaderRole>(&role_.edit()))
     role->sent[follower] = {high_watermark, log_start};
 }
 
 /// Returns whether the follower needs a newer log start or high watermark. The high watermark
 /// matters only for a follower with a rack, because consumers may read from it.
 bool Partition::has_new_bounds_for(BrokerId follower) const {
-  const auto* role = std::get_if<LeaderRole>(&role_);
+  const auto* role = std::get_if<LeaderRole>(&*role_);
   if (role == nullptr) return false;
   const auto sent = role->sent.find(follower);
   if (sent == role->sent.end() || sent->second.log_start < log_->log_start()) return true;
@@ -299,8 +299,8 @@ Outcome<OffsetAndTimestamp> Partition::find_offset_once(std::int64_t timestamp, 
   }
 
   const Result<std::optional<OffsetAndTimestamp>> found =
-      timestamp == max_timestamp ? newest_record(*log_, end_for(reader))
-                                 : first_record_since(*log_, timestamp, end_for(reader));
+      timestamp == max_timestamp ? newest_record(*log_.edit(), end_for(reader))
+                                 : first_record_since(*log_.edit(), timestamp, end_for(reader));
   if (!found) return read_error(found.error());
   if (*found) return **found;
   if (!end_known) return not_yet;

@@ -17,10 +17,10 @@ constexpr TracePoint role_ended{"partition.role_ended", TraceLevel::info};
 }  // namespace
 
 void Partition::end_role() {
-  if (std::holds_alternative<Idle>(role_)) return;
+  if (std::holds_alternative<Idle>(*role_)) return;
   high_watermark_ = std::min(high_watermark(), log_->log_end());
   tell_fetch_changed();
-  role_.emplace<Idle>();
+  role_.edit().emplace<Idle>();
   in_sync_ = false;
   host_.env.trace.emit(role_ended, {{"partition", name_}});
   wake_all();
@@ -30,7 +30,7 @@ void Partition::end_role() {
 Result<> Partition::begin_leading(const replication::PartitionState& state) {
   ENSURE(state.leader == host_.self);
   const Mutex::Guard guard = TRY(changing_.lock());
-  ENSURE(std::holds_alternative<Idle>(role_));
+  ENSURE(std::holds_alternative<Idle>(*role_));
 
   // Wait for the records that this replica was still writing as a follower. The new leader keeps
   // all of them or, if the disk is full, none.
@@ -42,7 +42,7 @@ Result<> Partition::begin_leading(const replication::PartitionState& state) {
                                          .min_insync_replicas = config_.min_insync_replicas,
                                          .lag_time_max = host_.lag_time_max};
   const Time now = host_.env.clock.now();
-  role_.emplace<LeaderRole>(
+  role_.edit().emplace<LeaderRole>(
       LeaderRole{replication::Leader(config, state, host_.brokers, log_->log_end(),
                                      std::min(high_watermark_, log_->log_end()), leader_log(), now),
                  now,
@@ -54,7 +54,7 @@ Result<> Partition::begin_leading(const replication::PartitionState& state) {
   emit_event(host_.env.trace,
              BeganLeading{name_, state.leader_epoch, log_->log_end(), high_watermark()});
 
-  auto& rules = std::get<LeaderRole>(role_).rules;
+  auto& rules = std::get<LeaderRole>(role_.edit()).rules;
   take(rules.tick(now));
   rules.check_invariants();
   wake_all();
@@ -64,7 +64,7 @@ Result<> Partition::begin_leading(const replication::PartitionState& state) {
 
 Result<> Partition::begin_following(const replication::PartitionState& state) {
   const Mutex::Guard guard = TRY(changing_.lock());
-  ENSURE(std::holds_alternative<Idle>(role_));
+  ENSURE(std::holds_alternative<Idle>(*role_));
   // A follower's whole log must be durable before the follower fetches. If this replica was the
   // leader, its last appends now become durable or are rolled back.
   TRY(log_->wait_acknowledgeable(log_->ticket_up_to(log_->log_end()), no_deadline));
@@ -72,7 +72,7 @@ Result<> Partition::begin_following(const replication::PartitionState& state) {
   replication::Follower rules(state.leader_epoch, std::min(high_watermark_, log_->log_end()));
   const replication::FollowerStep first = rules.first_step(follower_log());
   reachable(probes::follower_begins, state.leader);
-  role_.emplace<FollowerRole>(rules, state.leader);
+  role_.edit().emplace<FollowerRole>(rules, state.leader);
   in_sync_ = replication::contains(state.isr, host_.self);
   host_.env.trace.emit(began_following, {{"partition", name_},
                                          {"epoch", state.leader_epoch},
@@ -90,7 +90,7 @@ Result<> Partition::begin_following(const replication::PartitionState& state) {
 }
 
 void Partition::learn(const replication::PartitionState& state, std::int32_t min_insync_replicas) {
-  if (auto* role = std::get_if<LeaderRole>(&role_)) {
+  if (auto* role = std::get_if<LeaderRole>(&role_.edit())) {
     if (role->rules.leader_epoch() != state.leader_epoch) return;
     // The leader may forget a follower's position, and the follower must then fetch again.
     watchers_.wake(Reader::follower);
@@ -100,7 +100,7 @@ void Partition::learn(const replication::PartitionState& state, std::int32_t min
     // The controller's responses to this leader may be newer than the metadata.
     ENSURE(role->rules.isr().committed().partition_epoch >= known);
     progress_.notify_all();  // Requests must stop waiting for a broker that is gone.
-  } else if (std::holds_alternative<FollowerRole>(role_)) {
+  } else if (std::holds_alternative<FollowerRole>(*role_)) {
     const bool before = std::exchange(in_sync_, replication::contains(state.isr, host_.self));
     // On joining the ISR, fetch at once even if the throttle has delayed the next fetch, because
     // acknowledgements now wait for this replica.
@@ -109,7 +109,7 @@ void Partition::learn(const replication::PartitionState& state, std::int32_t min
 }
 
 void Partition::tick() {
-  auto* role = std::get_if<LeaderRole>(&role_);
+  auto* role = std::get_if<LeaderRole>(&role_.edit());
   awaits_tick_ = role != nullptr;  // The tick's own steps must not ask for another.
   if (role == nullptr) return;
   const Time now = host_.env.clock.now();
@@ -122,7 +122,7 @@ void Partition::tick() {
 
 void Partition::on_follower_cannot_write(const replication::FollowerFetch& follower,
                                          std::int32_t leader_epoch) {
-  auto* role = std::get_if<LeaderRole>(&role_);
+  auto* role = std::get_if<LeaderRole>(&role_.edit());
   if (role == nullptr || role->rules.leader_epoch() != leader_epoch || !role->rules.knows(follower))
     return;
   // First end the partition's idle period in the follower's fetch session. Doing so afterwards
@@ -134,7 +134,7 @@ void Partition::on_follower_cannot_write(const replication::FollowerFetch& follo
 
 void Partition::on_isr_response(std::int32_t leader_epoch,
                                 const replication::IsrResponse& response) {
-  auto* role = std::get_if<LeaderRole>(&role_);
+  auto* role = std::get_if<LeaderRole>(&role_.edit());
   if (role == nullptr || role->rules.leader_epoch() != leader_epoch) return;
   take(role->rules.on_response(response, host_.env.clock.now()));
   role->rules.check_invariants();

@@ -377,7 +377,7 @@ Result<> Replicas::remove(const TopicIdPartition& id, Slot& slot) {
 /// set aside if there is none.
 Result<> Replicas::release(const TopicIdPartition& id, Slot& slot,
                            std::optional<EraseCause> cause) {
-  if (slot.partition != nullptr) slot.leaving = std::exchange(slot.partition, nullptr);
+  if (slot.partition != nullptr) withdraw(slot);
   retire_leaving(slot);
   if (slot.name != TopicPartition{}) {
     TRY(directory_changes_.acquire());

@@ -195,6 +195,17 @@ void Replicas::add_missing_logs() {
 void Replicas::set_bad_log(Slot& slot, bool is_bad) {
   if (std::exchange(slot.bad_log, is_bad)) --bad_logs_;
   if (is_bad) ++bad_logs_;
+  if (is_bad && slot.partition != nullptr) host_.journal->note_withdrawal();
+}
+
+void Replicas::withdraw(Slot& slot) {
+  slot.leaving = std::exchange(slot.partition, nullptr);
+  host_.journal->note_withdrawal();
+}
+
+const Partition* Replicas::find(const TopicIdPartition& id) const {
+  const auto slot = slots_.find(id);
+  return slot == slots_.end() ? nullptr : slot->second.partition.get();
 }
 
 const Replicas::Losses& Replicas::begin_registration() {
@@ -316,12 +327,12 @@ std::optional<controller::LogState> Replicas::log_state(const TopicIdPartition& 
 void Replicas::note_failure(Partition& partition) {
   // A truncation has found damage. The disk works, and the other logs are unaffected.
   if (partition.log().fence_reason() == Errc::corrupt) {
-    const std::optional<LogDamage> damage = partition.log().take_damage();
+    const std::optional<LogDamage> damage = partition.edit_log()->take_damage();
     return close_damaged(partition, damage ? damage->met_at : partition.log_end_offset());
   }
 
   jobs_.spawn("replicas.damage", [kept = partition.shared_from_this()] {
-    static_cast<void>(kept->log().note_damage());
+    static_cast<void>(kept->edit_log()->note_damage());
   });
 
   LogDirectories& directories = directory_.directories();
@@ -386,7 +397,7 @@ Result<> Replicas::close() {
   TaskGroup closings(env_.tasks);
   for (const std::shared_ptr<Partition>& partition : partitions()) {
     closings.spawn("replicas.close", [&closed, partition] {
-      const Result<> one = partition->log().close();
+      const Result<> one = partition->edit_log()->close();
       if (closed && !one) closed = one;
     });
   }

@@ -121,14 +121,18 @@ class Replicas {
   /// Returns all partitions that are not offline. The pointers are shared, so the caller may
   /// suspend while it iterates.
   std::vector<std::shared_ptr<Partition>> partitions() const;
-  /// Calls `visit(partition, has_bad_log)` for the same partitions, in the order of their ids, and
+  /// Calls `visit(partition)` for the same partitions, in the order of their ids, and
   /// copies nothing. `visit` must not suspend.
   template <class Visit>
   void for_each_partition(Visit&& visit) const {
     for (const auto& [id, slot] : slots_) {
-      if (slot.partition != nullptr) visit(std::as_const(*slot.partition), slot.bad_log);
+      if (slot.partition != nullptr) visit(std::as_const(*slot.partition));
     }
   }
+  /// Returns one of the same partitions, or nullptr.
+  const Partition* find(const TopicIdPartition& id) const;
+  /// Says which of them may have changed. The pointer is never null.
+  std::shared_ptr<const ChangeJournal> journal() const { return host_.journal; }
   /// Returns whether a log is being created, opened or removed.
   bool is_changing_logs() const;
   /// Returns the partitions whose logs cannot be opened.
@@ -214,6 +218,7 @@ class Replicas {
   Result<> open_one(const TopicIdPartition& id, Slot& slot);
   void add_missing_logs();
   void set_bad_log(Slot& slot, bool is_bad);
+  void withdraw(Slot& slot);
   Outcome<std::shared_ptr<Partition>> in_slot(const metadata::TopicImage& topic,
                                               std::int32_t index) const;
   void note_failure(Partition& partition);

@@ -102,7 +102,8 @@ std::int64_t close_for_copy(PartitionLog& log, std::int64_t damaged_offset) {
 // both passes must see the same purged batches.
 Result<> recopy(Partition& partition, std::int64_t damaged_offset, const ReadCommitted& read) {
   constexpr std::size_t write_bytes = 256 << 10;
-  PartitionLog& log = partition.log();
+  const Edit<PartitionLog> edit = partition.edit_log();
+  PartitionLog& log = *edit;
   return LogRewrite::run(log, write_bytes, [&](LogRewrite& rewrite) -> Result<> {
     if (partition.being_cut() || damaged_offset < log.log_start() ||
         damaged_offset >= log.written_end()) {

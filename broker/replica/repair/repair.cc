@@ -64,7 +64,7 @@ void save_failures(Partition& partition) {
   ReadRepair& repairs = partition.repairs();
   if (repairs.failures() == repairs.saved()) return;
   UnrepairedRanges ranges = repairs.failures();
-  if (partition.log().save_unrepaired(ranges)) repairs.note_saved(std::move(ranges));
+  if (partition.edit_log()->save_unrepaired(ranges)) repairs.note_saved(std::move(ranges));
 }
 
 /// Suspends.
@@ -80,7 +80,8 @@ std::optional<std::int64_t> first_unrepaired(Partition& partition) {
   while (!offset && !partition.repairs().failures().empty()) {
     const auto [begin, end] = *partition.repairs().failures().begin();
     const std::int64_t first = std::max(begin, partition.log_start_offset());
-    const Result<std::optional<std::int64_t>> found = find_unreadable(partition.log(), first, end);
+    const Result<std::optional<std::int64_t>> found =
+        find_unreadable(*partition.edit_log(), first, end);
     // A read that was interrupted does not show that the damage is gone.
     offset = found ? *found : first;
     if (!offset) partition.repairs().forget_failure(begin);
@@ -100,7 +101,7 @@ std::optional<std::int64_t> Repair::run() {
   // and again.
   std::set<std::int64_t> given_up;
   while (const std::optional<LogDamage> damage =
-             beyond_repair ? std::nullopt : partition_.log().take_damage()) {
+             beyond_repair ? std::nullopt : partition_.edit_log()->take_damage()) {
     if (given_up.contains(damage->begin)) continue;
     Result<> repaired = attempt(*damage);
     // Retry once before closing the log, because another replica may be catching up, or the disk
@@ -143,7 +144,7 @@ Result<> Repair::attempt(const LogDamage& damage) {
 void Repair::report_failure(const LogDamage& damage, const Error& cause) {
   if (partition_.repairs().last_failure() == damage.begin) return;
   const std::optional<std::int64_t> offset =
-      first_unreadable(partition_.log(), damage.begin, damage.end);
+      first_unreadable(*partition_.edit_log(), damage.begin, damage.end);
   if (!offset) return;
   const std::string why = to_string(cause);
   env_.trace.emit(
@@ -162,7 +163,7 @@ std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
   // Known bug, second part: as in Kafka, a leader keeps leading although it cannot read its log.
   if (bug(bugs::kafka_8400)) return std::nullopt;
   const std::optional<std::int64_t> offset =
-      first_unreadable(partition_.log(), damage.begin, damage.end);
+      first_unreadable(*partition_.edit_log(), damage.begin, damage.end);
   if (!offset) return std::nullopt;
 
   bool any_responds = false;
@@ -192,7 +193,7 @@ std::optional<std::int64_t> Repair::calls_for_closing(const LogDamage& damage) {
 
   // The range may have more than one damaged batch, and a later one may be uncommitted.
   if (!any_responds || !partition_.leads()) return std::nullopt;
-  return first_unreadable(partition_.log(), std::max(*offset, partition_.high_watermark()),
+  return first_unreadable(*partition_.edit_log(), std::max(*offset, partition_.high_watermark()),
                           damage.end);
 }
 
@@ -207,7 +208,7 @@ Result<BrokerId> Repair::repair(const LogDamage& damage) {
     for (const std::int64_t begin : {damage.met_at, damage.begin}) {
       const Result<Slice> copy = copy_from(other, begin, damage, deadline);
       const Result<bool> repaired =
-          copy ? partition_.log().repair(*copy) : Result<bool>(copy.error());
+          copy ? partition_.edit_log()->repair(*copy) : Result<bool>(copy.error());
       if (repaired && *repaired) return other;
       last = repaired ? Error(Errc::not_found, "others hold the same") : repaired.error();
       if (last == Errc::cancelled) return last;

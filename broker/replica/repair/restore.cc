@@ -68,7 +68,7 @@ void Replicas::close_damaged(Partition& partition, std::int64_t offset) {
 
   env_.trace.emit(log_closed, {{"partition", partition.name()}, {"offset", offset}});
   partition.end_role();
-  slot.leaving = std::exchange(slot.partition, nullptr);
+  withdraw(slot);
   set_bad_log(slot, true);
   slot.damage = damage;
   ++slot.version;
@@ -90,7 +90,7 @@ void Replicas::report_loss(Slot& slot) {
 Result<> Replicas::disown(const TopicIdPartition& id, Slot& slot) {
   if (slot.partition != nullptr) {
     slot.damage = Damage{.offset = {}, .former_end = written_end_of(slot.partition->log())};
-    slot.leaving = std::exchange(slot.partition, nullptr);
+    withdraw(slot);
   }
   slot.damage =
       Damage{.offset = {}, .former_end = slot.damage ? slot.damage->former_end : unknown_end};
@@ -343,7 +343,7 @@ void Replicas::forget_notes(Slot& slot) {
   if (slot.partition == nullptr || !(slot.damaged || slot.torn || slot.salvaged)) return;
   slot.damaged = slot.torn = slot.salvaged = false;
   jobs_.spawn("replicas.damage", [partition = slot.partition] {
-    static_cast<void>(partition->log().forget_damage());
+    static_cast<void>(partition->edit_log()->forget_damage());
   });
 }
 

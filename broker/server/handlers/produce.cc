@@ -198,7 +198,7 @@ Result<ProduceResponse> finish(HandlerContext context, Started& started, std::in
     // after disk.timeout.ms.
     for (const Appended& appended : started.appended) {
       const Result<> written =
-          appended.partition->log().wait_written(appended.ticket.append, no_deadline);
+          appended.partition->edit_log()->wait_written(appended.ticket.append, no_deadline);
       if (!written) started.failure = ErrorCode::kafka_storage_error;
     }
 

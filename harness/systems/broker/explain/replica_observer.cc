@@ -20,31 +20,31 @@ void ReplicaObserver::attach(sim::World& world, Deployment& deployment, Time zer
     if (broker == nullptr || !broker->config().has_broker_role()) return;
 
     const reports::LogChange blank{.at = Time(world.now() - zero), .node = world.name_of(node)};
-    std::map<TopicPartition, Replica>& replicas = replicas_[blank.node];
-    for (const std::shared_ptr<Partition>& partition : broker->replicas().partitions()) {
+    auto& [changed, replicas] = nodes_[blank.node];
+    for (const Partition* const partition : changed.take(broker->replicas()).replicas) {
       if (!metadata::is_internal_topic(partition->topic_partition().topic))
-        check(blank, partition, replicas[partition->topic_partition()]);
+        check(blank, *partition, replicas[partition->topic_partition()]);
     }
   };
 }
 
-void ReplicaObserver::check(const reports::LogChange& blank,
-                            const std::shared_ptr<Partition>& partition, Replica& known) {
-  const std::int64_t start = partition->log_start_offset();
-  const std::int64_t end = partition->log_end_offset();
-  const std::int64_t committed = partition->leads() ? partition->high_watermark() : start;
-  const bool is_reopened = known.object.lock() != partition;
+void ReplicaObserver::check(const reports::LogChange& blank, const Partition& partition,
+                            Replica& known) {
+  const std::int64_t start = partition.log_start_offset();
+  const std::int64_t end = partition.log_end_offset();
+  const std::int64_t committed = partition.leads() ? partition.high_watermark() : start;
+  const bool is_reopened = known.object.lock().get() != &partition;
   if (!is_reopened && start == known.start && end == known.end && committed == known.committed)
     return;
 
   reports::LogChange change = blank;
-  change.partition = partition->name();
+  change.partition = partition.name();
   note(change, is_reopened ? Kind::forgotten : Kind::truncated, end, known.end);
   note(change, Kind::deleted, known.start, std::min(start, known.end));
   note(change, Kind::unseen, start, std::min({known.start, known.end, end}));
-  note_growth(change, *partition, std::max(start, known.end));
+  note_growth(change, partition, std::max(start, known.end));
   note(change, Kind::committed, std::max(start, known.committed), committed);
-  known = {partition, start, end, committed};
+  known = {partition.weak_from_this(), start, end, committed};
 }
 
 void ReplicaObserver::note(reports::LogChange change, Kind kind, std::int64_t from,

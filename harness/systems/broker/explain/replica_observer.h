@@ -12,6 +12,7 @@
 #include "broker/node/broker.h"
 #include "checkers/sentence.h"
 #include "harness/systems/broker/deployment.h"
+#include "harness/systems/broker/monitors/changed_replicas.h"
 #include "reports/html/details/record_trails.h"
 #include "sim/world.h"
 
@@ -35,14 +36,17 @@ class ReplicaObserver {
     std::int64_t end = 0;
     std::int64_t committed = 0;
   };
+  struct Node {
+    ChangedReplicas changed;
+    std::map<TopicPartition, Replica> replicas;
+  };
 
-  void check(const reports::LogChange& blank, const std::shared_ptr<Partition>& partition,
-             Replica& known);
+  void check(const reports::LogChange& blank, const Partition& partition, Replica& known);
   void note(reports::LogChange change, Kind kind, std::int64_t from, std::int64_t until);
   void note_growth(const reports::LogChange& blank, const Partition& partition, std::int64_t from);
 
   checkers::Names names_;
-  std::map<std::string, std::map<TopicPartition, Replica>> replicas_;  // By node.
+  std::map<std::string, Node> nodes_;
   std::vector<reports::LogChange> changes_;
 };
 

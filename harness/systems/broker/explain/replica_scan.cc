@@ -1,7 +1,6 @@
 #include "harness/systems/broker/explain/replica_scan.h"
 
-#include <algorithm>
-#include <memory>
+#include <iterator>
 #include <utility>
 
 namespace faultline::harness {
@@ -33,31 +32,27 @@ const ReplicaScan::Changes& ReplicaScan::scan(Broker& broker) {
   changes_.replicas.clear();
   if (!broker.config().has_broker_role()) return changes_;
 
-  auto known = known_.begin();
-  for (const std::shared_ptr<Partition>& replica : broker.replicas().partitions()) {
-    const TopicIdPartition id = replica->id();
-    if (known == known_.end() || known->id != id) {
-      known =
-          known_.erase(known, std::ranges::lower_bound(known, known_.end(), id, {}, &Known::id));
-      if (known == known_.end() || known->id != id) known = known_.insert(known, {id});
-    }
+  const Replicas& replicas = broker.replicas();
+  const ChangedReplicas::Taken& taken = changed_.take(replicas);
+  if (taken.is_complete)
+    std::erase_if(known_, [&](const auto& known) { return replicas.find(known.first) == nullptr; });
+  auto next = known_.begin();
+  for (const Partition* const replica : taken.replicas) {
     const ReplicaPosition position = scanned_position(*replica);
-    if (known->position != position) {
-      known->position = position;
-      changes_.replicas.push_back({replica.get(), position});
-    }
-    ++known;
+    const auto known = known_.try_emplace(next, replica->id());
+    next = std::next(known);
+    if (std::exchange(known->second, position) != position)
+      changes_.replicas.push_back({replica, position});
   }
-  known_.erase(known, known_.end());
   return changes_;
 }
 
 void ReplicaScan::revisit(const TopicIdPartition& id) {
-  const auto known = std::ranges::lower_bound(known_, id, {}, &Known::id);
-  if (known != known_.end() && known->id == id) known->position.reset();
+  if (known_.erase(id) > 0) changed_.revisit(id);
 }
 
 void ReplicaScan::forget() {
+  changed_.forget();
   known_.clear();
   quorum_.reset();
 }

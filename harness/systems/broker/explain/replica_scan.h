@@ -1,15 +1,16 @@
 // ReplicaScan tells an observer which replicas of one process have changed since it last asked.
 //
-// A turn of a broker changes at most a few of its replicas. The scan compares some integers of
-// each, so that the observers' real work is done only for those few.
+// Of the replicas that ChangedReplicas names, it passes on those whose position differs.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <vector>
 
 #include "broker/node/broker.h"
+#include "harness/systems/broker/monitors/changed_replicas.h"
 
 namespace faultline::harness {
 
@@ -50,10 +51,6 @@ class ReplicaScan {
   void forget();
 
  private:
-  struct Known {
-    TopicIdPartition id;
-    std::optional<ReplicaPosition> position{};
-  };
   struct QuorumPosition {
     raft::Term term;
     raft::Position last;
@@ -67,7 +64,8 @@ class ReplicaScan {
     bool operator==(const QuorumPosition&) const = default;
   };
 
-  std::vector<Known> known_;  // Sorted by id.
+  ChangedReplicas changed_;
+  std::map<TopicIdPartition, std::optional<ReplicaPosition>> known_;
   std::optional<QuorumPosition> quorum_;
   Changes changes_;
 };

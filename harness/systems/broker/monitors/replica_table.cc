@@ -1,8 +1,6 @@
 #include "harness/systems/broker/monitors/replica_table.h"
 
-#include <algorithm>
 #include <bit>
-#include <limits>
 #include <utility>
 
 #include "base/check.h"
@@ -52,17 +50,31 @@ bool is_at_odds(const Partition& partition) {
   return !partition.being_cut() && partition.log().check_invariants().has_value();
 }
 
+std::uint64_t replica_digest(const Partition& partition, bool is_served) {
+  ReplicaDigest digest;
+  digest.add(is_served, partition.being_cut(), partition.configured());
+  add_role(digest, partition);
+  add_log(digest, partition.log());
+  return digest.value();
+}
+
+bool is_found_in(const Replicas& replicas, const TopicIdPartition& id) {
+  return replicas.partition(id.topic_id, id.partition).has_value();
+}
+
 }  // namespace
 
-ReplicaTable::Changes::Changes(ReplicaTable& table)
-    : table_(table), reader_(Readers{1} << table.readers_++) {
-  ENSURE(table.readers_ < std::numeric_limits<Readers>::digits);
+ReplicaTable::Changes::Changes(ReplicaTable& table) : table_(table), reader_(table.readers_++) {
+  ENSURE(reader_ < readers_max);
 }
 
 void ReplicaTable::Changes::add_all(const RunningServer& server) {
   Process& process = table_.processes_[server.index];
-  for (Readers& unseen : process.unseen) unseen |= reader_;
-  process.any_unseen |= reader_;
+  for (auto& [id, row] : process.rows) process.add_unseen(row, reader_);
+}
+
+void ReplicaTable::Process::add_unseen(Row& row, std::size_t reader) {
+  if (!std::exchange(row.is_unseen[reader], true)) unseen[reader].push_back(&row);
 }
 
 void ReplicaTable::refresh(RunningServers servers) {
@@ -84,64 +96,64 @@ void ReplicaTable::refresh(RunningServers servers) {
 
 void ReplicaTable::refresh(const RunningServer& server, Process& process) {
   const Replicas& replicas = server.broker->replicas();
-  held_.clear();
-  bool has_same_rows = true;
-  replicas.for_each_partition([&](const Partition& partition, bool has_bad_log) {
-    has_same_rows = has_same_rows && held_.size() < process.rows.size() &&
-                    process.rows[held_.size()].partition == &partition;
-    held_.push_back({&partition, has_bad_log});
-  });
-  if (!has_same_rows || held_.size() != process.rows.size()) follow_held(process);
-
   if (!std::exchange(process.is_running, true)) ++turnover_;
+  // New metadata may lack the topic of a replica that nothing has touched yet.
   const ImageVersion image = ImageVersion::of(server);
-  const bool has_new_image = std::exchange(process.image, image) != image;
-  for (std::size_t i = 0; i < held_.size(); ++i) {
-    Row& row = process.rows[i];
-    const Partition& partition = *row.partition;
-    if (has_new_image || !row.is_served || held_[i].has_bad_log)
-      row.is_served = replicas.partition(row.id.topic_id, row.id.partition).has_value();
-
-    ReplicaDigest digest;
-    digest.add(row.is_served, partition.being_cut(), partition.configured());
-    add_role(digest, partition);
-    add_log(digest, partition.log());
-    if (digest.value() == row.digest && scope_ == MonitorScope::changes && !is_at_odds(partition))
-      continue;
-    row.digest = digest.value();
-    process.unseen[i] = process.any_unseen = all_readers;
-  }
-}
-
-// Makes the rows those of `held_`. A replica that stays keeps its row.
-void ReplicaTable::follow_held(Process& process) {
-  std::vector<Row> rows = std::exchange(process.rows, {});
-  const std::vector<Readers> unseen = std::exchange(process.unseen, {});
-  std::size_t kept = 0;
-  std::size_t old = 0;
-  for (const Held& held : held_) {
-    const TopicIdPartition id = held.partition->id();
-    while (old < rows.size() && rows[old].id < id) ++old;
-    if (old < rows.size() && rows[old].partition == held.partition) {
-      process.rows.push_back(std::move(rows[old]));
-      process.unseen.push_back(unseen[old++]);
-      ++kept;
-    } else {
-      process.rows.push_back(
-          {.partition = held.partition, .id = id, .memory = held.partition->weak_from_this()});
-      process.unseen.push_back(process.any_unseen = all_readers);
+  if (std::exchange(process.image, image) != image) {
+    for (const auto& [id, row] : process.rows) {
+      if (row.is_served && !is_found_in(replicas, id)) process.changed.revisit(id);
     }
   }
-  turnover_ += rows.size() - kept;
+
+  const ChangedReplicas::Taken& taken = process.changed.take(replicas);
+  if (taken.is_complete) drop_departed(replicas, process);
+  for (const Partition* const partition : taken.replicas) read(replicas, *partition, process);
+  if (scope_ == MonitorScope::changes) return;
+
+  // This slow pass does not rely on the journal, and proves that it has missed nothing.
+  std::size_t held = 0;
+  replicas.for_each_partition([&](const Partition& partition) {
+    const auto row = process.rows.find(partition.id());
+    ENSURE(row != process.rows.end());
+    ENSURE(row->second.digest == replica_digest(partition, is_found_in(replicas, partition.id())));
+    count_as_changed(row->second, process);
+    ++held;
+  });
+  ENSURE(held == process.rows.size());
+}
+
+// A replica that stays keeps its row.
+void ReplicaTable::drop_departed(const Replicas& replicas, Process& process) {
+  const auto is_gone = [&](const Row* row) { return replicas.find(row->id) != row->partition; };
+  for (std::vector<Row*>& unseen : process.unseen) std::erase_if(unseen, is_gone);
+  turnover_ += std::erase_if(process.rows, [&](const auto& row) { return is_gone(&row.second); });
+}
+
+void ReplicaTable::read(const Replicas& replicas, const Partition& partition, Process& process) {
+  const TopicIdPartition id = partition.id();
+  const auto [entry, is_new] = process.rows.try_emplace(id);
+  Row& row = entry->second;
+  if (is_new) row = {.partition = &partition, .id = id, .memory = partition.weak_from_this()};
+  ENSURE(row.partition == &partition);
+
+  row.is_served = is_found_in(replicas, id);
+  const std::uint64_t digest = replica_digest(partition, row.is_served);
+  const bool is_broken = is_at_odds(partition);
+  if (std::exchange(row.digest, digest) != digest || is_new || is_broken)
+    count_as_changed(row, process);
+  if (is_broken || !row.is_served) process.changed.revisit(id);
+}
+
+void ReplicaTable::count_as_changed(Row& row, Process& process) const {
+  for (std::size_t reader = 0; reader < readers_; ++reader) process.add_unseen(row, reader);
 }
 
 void ReplicaTable::touch(const RunningServer& server, const TopicIdPartition& id) {
   if (server.index >= processes_.size()) return;
   Process& process = processes_[server.index];
-  const auto row = std::ranges::lower_bound(process.rows, id, {}, &Row::id);
-  if (row == process.rows.end() || row->id != id) return;  // It will be new at the next refresh.
-  process.unseen[static_cast<std::size_t>(row - process.rows.begin())] = all_readers;
-  process.any_unseen = all_readers;
+  // Without a row, the replica will be new at the next refresh.
+  if (const auto row = process.rows.find(id); row != process.rows.end())
+    count_as_changed(row->second, process);
 }
 
 }  // namespace faultline::harness

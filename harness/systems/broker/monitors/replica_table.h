@@ -1,17 +1,21 @@
 // ReplicaTable finds the replicas that have changed, so that the monitors leave the others alone.
 //
-// It does not rely on trace events or on counters of the broker, because a bug may change a replica
-// without them. It reads the numbers of each replica that any rule depends on, and compares their
-// digest with the previous one. So each idle replica still costs a few cache misses. A rule that
-// needs another number must add it to that digest.
+// It does not rely on trace events, because a bug may change a replica without one. ChangedReplicas
+// names the replicas to which any code had mutable access. Of those, the table reads the numbers
+// that any rule depends on, and compares their digest with the previous one. A rule that needs
+// another number must add it to that digest.
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <unordered_map>
 #include <vector>
 
+#include "harness/systems/broker/monitors/changed_replicas.h"
 #include "harness/systems/broker/monitors/running_server.h"
 #include "harness/systems/broker/monitors/scope.h"
 
@@ -43,29 +47,29 @@ class ReplicaTable {
     /// in the order of their ids. Requires: the world has not run since the last refresh().
     template <class Check>
     void take(const RunningServer& server, Check&& check) {
-      Process& process = table_.processes_[server.index];
-      if ((process.any_unseen & reader_) == 0) return;
-      process.any_unseen &= ~reader_;
-      for (std::size_t i = 0; i < process.unseen.size(); ++i) {
-        if ((process.unseen[i] & reader_) == 0) continue;
-        if (check(*process.rows[i].partition) == Recheck::always) {
-          process.any_unseen |= reader_;
+      std::vector<Row*>& unseen = table_.processes_[server.index].unseen[reader_];
+      if (unseen.empty()) return;
+      std::ranges::sort(unseen, {}, &Row::id);
+      std::size_t kept = 0;
+      for (Row* const row : unseen) {
+        if (check(*row->partition) == Recheck::always) {
+          unseen[kept++] = row;
         } else {
-          process.unseen[i] &= ~reader_;
+          row->is_unseen[reader_] = false;
         }
       }
+      unseen.resize(kept);
     }
     /// Counts all replicas of the server as changed, for this reader.
     void add_all(const RunningServer& server);
 
    private:
     ReplicaTable& table_;
-    const std::uint32_t reader_;  // This reader's bit.
+    const std::size_t reader_;
   };
 
  private:
-  using Readers = std::uint32_t;
-  static constexpr Readers all_readers = ~Readers{0};
+  static constexpr std::size_t readers_max = 16;
 
   struct Row {
     const Partition* partition = nullptr;
@@ -74,27 +78,28 @@ class ReplicaTable {
     TopicIdPartition id{};
     /// While it exists, no other replica gets the address `partition`.
     std::weak_ptr<const Partition> memory{};
+    std::array<bool, readers_max> is_unseen{};  // Whether it is in each list of Process::unseen.
   };
   struct Process {
     ImageVersion image{};
     bool is_running = false;
-    std::vector<Row> rows{};
-    std::vector<Readers> unseen{};  // For each row, the readers that have not seen its change.
-    Readers any_unseen = 0;
-  };
-  struct Held {
-    const Partition* partition;
-    bool has_bad_log;
+    ChangedReplicas changed{};
+    std::map<TopicIdPartition, Row> rows{};
+    /// For each reader, the rows whose change it has not seen.
+    std::array<std::vector<Row*>, readers_max> unseen{};
+
+    void add_unseen(Row& row, std::size_t reader);
   };
 
   void refresh(const RunningServer& server, Process& process);
-  void follow_held(Process& process);
+  void drop_departed(const Replicas& replicas, Process& process);
+  void read(const Replicas& replicas, const Partition& partition, Process& process);
+  void count_as_changed(Row& row, Process& process) const;
 
   const MonitorScope scope_;
   std::vector<Process> processes_;  // By RunningServer::index.
-  std::vector<Held> held_;          // A buffer for the replicas of one process.
   std::uint64_t turnover_ = 0;
-  int readers_ = 0;
+  std::size_t readers_ = 0;
 };
 
 /// What a monitor remembers about each replica. A replica that is opened again is a new one.

@@ -31,7 +31,7 @@ const Partition* replica_in(const Broker& broker, std::string_view directory) {
   // The broker's metadata may lack the log's topic, because it is starting or the topic was
   // deleted.
   const Partition* found = nullptr;
-  broker.replicas().for_each_partition([&](const Partition& partition, bool) {
+  broker.replicas().for_each_partition([&](const Partition& partition) {
     if (found == nullptr && partition.log().directory() == directory) found = &partition;
   });
   return found;

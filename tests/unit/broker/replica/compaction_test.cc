@@ -29,7 +29,7 @@ struct CompactingCluster : ReplicaCluster {
   /// Appends the batch at the leader, and lets the followers learn that it is committed.
   void write(const protocol::BatchView& batch) {
     with_replica(at(name).leader, [&](Partition& leader) {
-      REQUIRE(leader.log().append(batch, leader.leader_epoch()).has_value());
+      REQUIRE(leader.edit_log()->append(batch, leader.leader_epoch()).has_value());
     });
     run_for(2s);
   }
@@ -37,8 +37,8 @@ struct CompactingCluster : ReplicaCluster {
   /// Runs two compaction passes, because only the second pass purges.
   void compact_twice(BrokerId id) {
     with_replica(id, [](Partition& replica) {
-      replica.log().expire_producers(0s);
-      replica.log().close_active_segment();
+      replica.edit_log()->expire_producers(0s);
+      replica.edit_log()->close_active_segment();
       for (int pass = 0; pass < 2; ++pass) REQUIRE(replica.compact({}).has_value());
     });
   }
@@ -47,7 +47,7 @@ struct CompactingCluster : ReplicaCluster {
     with_replica(id, [&](Partition& replica) {
       for (std::int64_t offset = replica.log_start_offset(); offset < replica.log_end_offset();
            offset = batches.back().next_offset()) {
-        const Result<ReadResult> read = replica.log().read(
+        const Result<ReadResult> read = replica.edit_log()->read(
             offset, {.upper_bound = INT64_MAX, .max_bytes = 1, .from_disk = true});
         REQUIRE(read.has_value());
         batches.push_back(protocol::BatchView::parse(read->batches.at(0)).value());
@@ -125,7 +125,7 @@ TEST_CASE_METHOD(
 TEST_CASE_METHOD(CompactingCluster,
                  "compaction: a repair brings back neither a deleted key nor an aborted record") {
   write("a=1 b=1");
-  partition(2, name)->log().close_active_segment();
+  partition(2, name)->edit_log()->close_active_segment();
   write("a");
   write(keyed_batch("b=2", in_transaction));
   write(protocol::marker_batch(7, 0, {.commit = false}, 0));

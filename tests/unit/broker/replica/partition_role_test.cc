@@ -23,7 +23,7 @@ void lead(LonePartition& lone, std::vector<BrokerId> isr) {
 void forget_in_memory(LonePartition& lone) {
   LogConfig from_disk = lone.partition->log().config();
   from_disk.tail_cache_bytes = 0;
-  REQUIRE(lone.partition->log().configure(from_disk).has_value());
+  REQUIRE(lone.partition->edit_log()->configure(from_disk).has_value());
 }
 
 /// Returns a fetch from the former leader, which has all records up to `offset`.
@@ -229,7 +229,7 @@ TEST_CASE("partition: only a leader with an open log appends the broker's own ba
     CHECK(append().error().code == ErrorCode::not_leader_or_follower);
     lead(lone, {self});
     CHECK(append().has_value());
-    REQUIRE(lone.partition->log().close().has_value());
+    REQUIRE(lone.partition->edit_log()->close().has_value());
     CHECK(append().has_error());
     CHECK(lone.partition->append_marker({7, 0}).has_error());
     CHECK(lone.partition->log_end_offset() == 1);
@@ -277,8 +277,8 @@ TEST_CASE("partition: a leader ignores stale reports and sends no consumer to a 
 TEST_CASE("partition: a search by time is refused until a new leader knows what was committed") {
   on_a_node([](sim::World&, sim::NodeId, Env& env) {
     LonePartition lone(env, {});
-    REQUIRE(lone.partition->log()
-                .append_as_follower(batch_of("a", {.leader_epoch = epoch}))
+    REQUIRE(lone.partition->edit_log()
+                ->append_as_follower(batch_of("a", {.leader_epoch = epoch}))
                 .has_value());
     lead(lone, {leader, self});
     CHECK(lone.partition->find_offset(1).error().code == ErrorCode::offset_not_available);

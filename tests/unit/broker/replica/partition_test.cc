@@ -12,7 +12,7 @@ TEST_CASE("partition: a follower with a full disk fetches only from its durable 
     follower.respond(1);
     wait(env, 1s);
     REQUIRE(follower.may_fetch());
-    PartitionLog& log = follower.partition->log();
+    PartitionLog& log = *follower.partition->edit_log();
     REQUIRE(log.durable_end() == 1);
 
     // The disk has space to finish the first segment but not for the second. It fills up while the
@@ -57,7 +57,7 @@ TEST_CASE(
     LonePartition follower(env, {});
     follower.respond(2);
     wait(env, 1s);
-    PartitionLog& log = follower.partition->log();
+    PartitionLog& log = *follower.partition->edit_log();
     REQUIRE(log.write_checkpoint().has_value());
     const auto trimmed = [&] {
       protocol::FetchResponse::Topic::Partition response;
@@ -128,7 +128,7 @@ TEST_CASE("partition: a timestamp search skips records deleted from the front of
     constexpr std::int64_t greatest = -3;
     CHECK(found(35) == 0);
     CHECK(found(greatest) == 0);
-    REQUIRE(follower.partition->log().delete_records_before(1, 5).has_value());
+    REQUIRE(follower.partition->edit_log()->delete_records_before(1, 5).has_value());
     CHECK(found(0) == 1);
     CHECK(found(30) == 2);
     CHECK(found(35) == 4);
@@ -210,7 +210,7 @@ TEST_CASE("partition: an empty compacted log forgets its open transactions befor
         "a",
         {.producer_id = 7, .producer_epoch = 0, .base_sequence = 0, .transactional = is_open})});
     wait(env, 1s);
-    PartitionLog& log = follower.partition->log();
+    PartitionLog& log = *follower.partition->edit_log();
     REQUIRE(log.delete_records_before(1, 1).has_value());
     follower.respond(1);
     wait(env, 1s);

@@ -28,7 +28,7 @@ struct RottenCluster : ReplicaCluster {
 
   void forget_tail(BrokerId id, const TopicIdPartition& name) {
     in_fiber(id, [this, id, name] {
-      PartitionLog& log = partition(id, name)->log();
+      PartitionLog& log = *partition(id, name)->edit_log();
       LogConfig config = log.config();
       config.tail_cache_bytes = 0;
       REQUIRE(log.configure(config).has_value());
@@ -302,7 +302,7 @@ TEST_CASE(
     TaskGroup tasks(env.tasks);
     tasks.spawn("scrubber", [&] { scrubber.run(); });
     wait(env, 15s);  // Each segment takes a third of a pass, so the first one has now been read.
-    REQUIRE(lone.partition->log().truncate_to(1).has_value());
+    REQUIRE(lone.partition->edit_log()->truncate_to(1).has_value());
     wait(env, 15s);
     CHECK(passes == 2);
     tasks.cancel();
@@ -352,7 +352,7 @@ TEST_CASE("repair: a segment is replaced only by a stable copy of the same offse
     CHECK(held() == Values{"b"});
 
     const Slice uncommitted = batch_of("c", {.base_offset = 1, .leader_epoch = epoch});
-    REQUIRE(partition.log().append_as_follower(uncommitted).has_value());
+    REQUIRE(partition.edit_log()->append_as_follower(uncommitted).has_value());
     wait(env, 1s);
     CHECK(copy(1, uncommitted, uncommitted).error() == Errc::not_found);
     partition.retire();
@@ -378,7 +378,7 @@ TEST_CASE("repair: a malformed or refused response of another replica repairs no
       return Result<protocol::FetchResponse>(sent);
     };
     const auto damage_after_repair = [&] {
-      REQUIRE(partition.log().read(1, {3, 1 << 20, true}).has_error());
+      REQUIRE(partition.edit_log()->read(1, {3, 1 << 20, true}).has_error());
       Repair(cluster.world().env(cluster.node(1)), peers, partition, {{2}, 1, 1s}).run();
       const std::optional<std::int64_t> offset = first_unrepaired(partition);
       wait(cluster.world().env(cluster.node(1)), 100ms);  // That call starts the broker's repair.
@@ -407,7 +407,8 @@ TEST_CASE("repair: the last in-sync replica trims damaged records that another h
   const TopicIdPartition name = cluster.filled_topic({1, 2});
   const auto trim = [&](BrokerId id, std::int64_t offset) {
     cluster.in_fiber(id, [&] {
-      REQUIRE(cluster.partition(id, name)->log().delete_records_before(offset, 3).has_value());
+      REQUIRE(
+          cluster.partition(id, name)->edit_log()->delete_records_before(offset, 3).has_value());
     });
   };
   trim(2, start);
@@ -449,8 +450,9 @@ TEST_CASE("repair: damage that a truncation finds is repaired and is not a disk 
   RottenCluster cluster;
   const TopicIdPartition name = cluster.filled_topic({1, 2});
   cluster.rot(2, name, 1, 16);
-  cluster.in_fiber(
-      2, [&] { CHECK(cluster.partition(2, name)->log().truncate_to(1).error() == Errc::corrupt); });
+  cluster.in_fiber(2, [&] {
+    CHECK(cluster.partition(2, name)->edit_log()->truncate_to(1).error() == Errc::corrupt);
+  });
   REQUIRE(cluster.run_until([&] { return cluster.settled(name); }));
   CHECK_FALSE(cluster.replicas(2).disk_failure());
   CHECK(cluster.log_of(2, name) == Values{"a", "b", "c"});

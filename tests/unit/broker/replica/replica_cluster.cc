@@ -498,7 +498,7 @@ std::vector<std::string> ReplicaCluster::consume(BrokerId id, const TopicIdParti
 std::vector<std::string> ReplicaCluster::log_of(BrokerId id, const TopicIdPartition& name) {
   auto values = std::make_shared<std::optional<std::vector<std::string>>>();
   on(id, [this, id, name, values] {
-    PartitionLog& log = partition(id, name)->log();
+    PartitionLog& log = *partition(id, name)->edit_log();
     protocol::Records records;
     for (std::int64_t offset = log.log_start(); offset < log.log_end();) {
       const Result<ReadResult> read = log.read(offset, {log.log_end(), 1 << 20, true});

@@ -26,7 +26,7 @@ void AuditMonitor::before_power_loss(RunningServers servers) {
   for (const RunningServer& server : servers) {
     if (!server.has_replicas()) continue;
     const std::int32_t node = server.broker->node_id();
-    server.broker->replicas().for_each_partition([&](const Partition& partition, bool) {
+    server.broker->replicas().for_each_partition([&](const Partition& partition) {
       watermarks_[partition.id()][node] = partition.high_watermark();
       const checkers::PartitionView* const view = views_.find(partition.id());
       if (view != nullptr && knows_what_is_committed(*view, node, partition))

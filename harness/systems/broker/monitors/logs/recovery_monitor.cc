@@ -58,7 +58,7 @@ LogContents read_whole_log(Partition& partition) {
   std::int64_t offset = partition.log_start_offset();
   const std::int64_t end = partition.log_end_offset();
   while (offset < end) {
-    const Result<ReadResult> found = partition.log().read(
+    const Result<ReadResult> found = partition.edit_log()->read(
         offset, {.upper_bound = end, .max_bytes = read_bytes, .min_one_batch = true});
     if (!found || found->batches.empty()) return contents;
 
