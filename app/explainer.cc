@@ -98,10 +98,6 @@ class ApplicationExplainer final : public Explainer {
     return has_programs(sampled) ? ServerDecoder(sampled, decoder) : decoder;
   }
 
-  bool is_cheap_to_watch(const Scenario& scenario) const override {
-    return of_cluster(scenario).is_cheap_to_watch(scenario);
-  }
-
   Violation violation_of(const checkers::Finding& finding, const RunResult& result) const override {
     if (!has_programs(result.sampled))
       return of_cluster(result.sampled).violation_of(finding, result);

@@ -16,7 +16,6 @@
 #include "harness/report/live.h"
 #include "harness/report/real_run.h"
 #include "harness/run/run.h"
-#include "harness/why/explainer.h"
 
 namespace faultline::cli {
 namespace {
@@ -45,10 +44,9 @@ harness::WorkerOutput save_run_history(const std::string& path, const harness::R
 
 // If a failure will not be shrunk, the events of this very run explain it, which saves a run.
 bool is_recorded_at_once(const RunOptions& options, const RunInput& input) {
-  const harness::Scenario& scenario = input.failure.scenario;
-  if (input.seeds.size() != 1 || !can_replay(scenario) || options.twice) return false;
-  if (topology_of(scenario).has_server_programs) return options.no_shrink || !options.out.empty();
-  return options.no_shrink && harness::explainer_of(scenario).is_cheap_to_watch(scenario);
+  const bool is_costly = topology_of(input.failure.scenario).has_server_programs;
+  return input.seeds.size() == 1 && can_replay(input.failure.scenario) && !options.twice &&
+         (options.no_shrink || (is_costly && !options.out.empty()));
 }
 
 // Runs one seed in a worker.

@@ -32,8 +32,6 @@ class Explainer {
   /// Existing listeners are kept.
   /// Returns: the decoder for the messages of that run.
   virtual reports::Decoder add_event_sources(RunOptions& options, const Scenario& sampled) const;
-  /// Returns whether those listeners add little to a run, so that one that may pass can have them.
-  virtual bool is_cheap_to_watch(const Scenario& /*scenario*/) const { return true; }
   /// Describes the finding in words, with its times and its subjects.
   virtual Violation violation_of(const checkers::Finding& finding, const RunResult& result) const;
   /// Fills in the `witness`, `spans` and `interests` of `violation`. Its `root` is already set.

@@ -216,8 +216,8 @@ def test_shrinking_that_removes_nothing_claims_nothing(folder):
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize("partitions, is_run_again", [(1, False), (51, True)])
-def test_only_a_small_run_is_watched_before_it_has_failed(partitions, is_run_again):
+@pytest.mark.parametrize("partitions", [1, 51])
+def test_a_failure_that_is_not_shrunk_is_explained_without_another_run(partitions):
     words = ROOT / "examples/lost-writes.toml", f"--set=topic[0].partitions={partitions}"
     result = faultline("run", *words, "--no-shrink", "--jobs=1", "--json", status=1).json
-    assert ("reproduced" in result) == is_run_again
+    assert "reproduced" not in result

@@ -17,7 +17,6 @@
 #include "harness/systems/broker/explain/partition_events.h"
 #include "harness/systems/broker/explain/quorum_events.h"
 #include "harness/systems/broker/explain/trace_events.h"
-#include "harness/systems/kafka/spec/spec.h"
 #include "sim/world.h"
 
 namespace faultline::harness {
@@ -143,15 +142,6 @@ class EventSources {
 };
 
 }  // namespace
-
-// The listeners compare all replicas of a broker after each of its turns. That adds half to a run
-// with 40 partitions, and makes one with 1,000 five times as dear.
-bool KafkaExplainer::is_cheap_to_watch(const Scenario& scenario) const {
-  constexpr std::int64_t most_partitions = 50;
-  std::int64_t partitions = 0;
-  for (const Topic& topic : spec_of(scenario).topics) partitions += topic.partitions.high;
-  return partitions <= most_partitions;
-}
 
 reports::Decoder KafkaExplainer::add_event_sources(RunOptions& options,
                                                    const Scenario& sampled) const {

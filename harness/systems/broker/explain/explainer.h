@@ -9,7 +9,6 @@ namespace faultline::harness {
 class KafkaExplainer : public Explainer {
  public:
   reports::Decoder add_event_sources(RunOptions& options, const Scenario& sampled) const override;
-  bool is_cheap_to_watch(const Scenario& scenario) const override;
   Violation violation_of(const checkers::Finding& finding, const RunResult& result) const override;
   void focus_chain(Violation& violation, const checkers::Finding& finding, const RunResult& result,
                    std::span<const RunEvent> events) const override;
