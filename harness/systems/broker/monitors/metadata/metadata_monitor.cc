@@ -1,6 +1,8 @@
 #include "harness/systems/broker/monitors/metadata/metadata_monitor.h"
 
+#include <algorithm>
 #include <utility>
+#include <variant>
 
 #include "sim/hash.h"
 
@@ -13,7 +15,7 @@ constexpr std::size_t images_per_check = 8;
 
 // Queries the image item by item instead of using its snapshot, because the snapshot itself may
 // omit something.
-std::vector<metadata::Record> contents_of(const metadata::ClusterImage& image) {
+std::uint64_t digest_without_partitions(const metadata::ClusterImage& image) {
   using metadata::ConfigScope;
   std::vector<metadata::Record> contents{image.producer_ids()};
   const auto add_settings = [&](ConfigScope scope, const std::string& name) {
@@ -37,23 +39,26 @@ std::vector<metadata::Record> contents_of(const metadata::ClusterImage& image) {
 
   for (const auto& [id, topic] : image.topics()) {
     contents.emplace_back(metadata::TopicRecord{id, topic.name});
-    contents.insert(contents.end(), topic.partitions.begin(), topic.partitions.end());
     add_settings(ConfigScope::topic, topic.name);
   }
-  return contents;
+  return sim::hash_bytes(metadata::encode(contents).bytes());
 }
 
-std::uint64_t digest_of(const metadata::ClusterImage& image) {
-  return sim::hash_bytes(metadata::encode(contents_of(image)).bytes());
+std::uint64_t digest_of_partitions(const metadata::TopicImage& topic) {
+  const std::vector<metadata::Record> records(topic.partitions.begin(), topic.partitions.end());
+  return sim::hash_bytes(metadata::encode(records).bytes());
 }
 
-// Returns the digest that another process would have after restoring a snapshot of `image`.
-std::uint64_t restored_digest(const metadata::ClusterImage& image) {
-  const Result<std::vector<metadata::Record>> records =
-      metadata::decode(metadata::encode(image.snapshot()));
-  if (!records) return 0;
-  const Result<metadata::ClusterImage> restored = metadata::ClusterImage::from_snapshot(*records);
-  return restored ? digest_of(*restored) : 0;
+template <class OfPartitions>
+std::uint64_t image_digest(const metadata::ClusterImage& image, OfPartitions of_partitions) {
+  std::uint64_t digest = digest_without_partitions(image);
+  for (const auto& [id, topic] : image.topics()) digest = mix64(digest, of_partitions(topic));
+  return digest;
+}
+
+// Returns the image that another process would have after restoring this snapshot.
+Result<metadata::ClusterImage> restored_from(const std::vector<metadata::Record>& snapshot) {
+  return metadata::ClusterImage::from_snapshot(TRY(metadata::decode(metadata::encode(snapshot))));
 }
 
 }  // namespace
@@ -76,15 +81,64 @@ void MetadataMonitor::look(RunningServers servers) {
 // Processes that have applied the same number of records must have the same metadata. So only the
 // first such image is checked in full, and the others are compared with it.
 void MetadataMonitor::check(std::int32_t node, const metadata::ClusterImage& image) {
+  follow_topics(image);
+  const auto known_digest = [this](const auto& topic) { return topics_.at(topic.id).digest; };
   const checkers::MetadataSnapshot now{
-      .node = node, .applied = image.applied(), .digest = digest_of(image)};
+      .node = node, .applied = image.applied(), .digest = image_digest(image, known_digest)};
   if (watch_.knows(now.applied)) {
     report(rule_sets::image_copies, watch_.observe(now));
     return;
   }
   watch_.observe(now);
-  report(rule_sets::images,
-         checkers::check_metadata(now, image.broken_invariants(), restored_digest(image)));
+
+  std::vector<checkers::Finding> findings;
+  if (!cluster_.skips_unchanged() || !do_changes_pass(image)) {
+    const Result<metadata::ClusterImage> restored = restored_from(image.snapshot());
+    findings =
+        checkers::check_metadata(now, image.broken_invariants(),
+                                 restored ? image_digest(*restored, digest_of_partitions) : 0);
+  }
+  for (auto& [id, topic] : topics_) topic.has_passed = findings.empty();
+  report(rule_sets::images, std::move(findings));
+}
+
+// Makes `topics_` those of the image.
+void MetadataMonitor::follow_topics(const metadata::ClusterImage& image) {
+  if (!cluster_.skips_unchanged()) topics_.clear();
+  std::erase_if(topics_, [&](const auto& known) { return !image.topics().contains(known.first); });
+  // The rules of a partition read the brokers too.
+  const bool has_same_brokers = brokers_ == image.brokers();
+  if (!has_same_brokers) brokers_ = image.brokers();
+  for (const auto& [id, topic] : image.topics()) {
+    const auto [entry, is_new] = topics_.try_emplace(id);
+    KnownTopic& known = entry->second;
+    if (is_new || known.partitions != topic.partitions)
+      known = {topic.partitions, digest_of_partitions(topic)};
+    if (!has_same_brokers) known.has_passed = false;
+  }
+}
+
+// Applies the rules of check() to the image without the partitions that have passed them before.
+bool MetadataMonitor::do_changes_pass(const metadata::ClusterImage& image) const {
+  std::size_t passed = 0;
+  for (const auto& [id, topic] : topics_) passed += topic.has_passed ? topic.partitions.size() : 0;
+  std::vector<metadata::Record> snapshot = image.snapshot();
+  const std::size_t left_out = std::erase_if(snapshot, [&](const metadata::Record& record) {
+    const auto* const partition = std::get_if<metadata::PartitionRecord>(&record);
+    if (partition == nullptr) return false;
+    const auto* const held = image.partition(partition->topic_id, partition->partition);
+    return held != nullptr && topics_.at(partition->topic_id).has_passed && *held == *partition;
+  });
+
+  const Result<metadata::ClusterImage> restored = restored_from(snapshot);
+  if (left_out != passed || !restored || restored->brokers() != brokers_ ||
+      digest_without_partitions(*restored) != digest_without_partitions(image))
+    return false;
+  const auto is_restored = [&](const auto& known) {
+    return known.second.has_passed ||
+           restored->topics().at(known.first).partitions == known.second.partitions;
+  };
+  return std::ranges::all_of(topics_, is_restored) && restored->broken_invariants().empty();
 }
 
 }  // namespace faultline::harness
