@@ -238,7 +238,7 @@ struct Scenario {
   Chaos chaos;
   Episodes episodes;
   std::vector<FaultSpec> faults;
-  std::vector<Step> steps;
+  std::vector<ScenarioStep> steps;
   /// If set, the scenario is a saved failure, which Targeting::retargeted() adapts to a changed
   /// program. It is the time of the request that triggered the first fault.
   std::optional<Duration> retarget_from;

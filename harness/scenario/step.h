@@ -8,11 +8,11 @@
 
 namespace faultline::harness {
 
-struct Step {
+struct ScenarioStep {
   std::string kind;  // The key `do`.
   Node arguments{};  // The table of all other keys.
 
-  bool operator==(const Step&) const = default;
+  bool operator==(const ScenarioStep&) const = default;
 };
 
 }  // namespace faultline::harness
