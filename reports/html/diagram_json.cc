@@ -45,6 +45,11 @@ double in_seconds(Duration time) { return std::chrono::duration<double>(time).co
 double in_seconds(Time time) { return in_seconds(time.time_since_epoch()); }
 std::string embeddable(const Json& json) { return script_json(json_text(json)); }
 
+// An ordered object copies all its members, with all that is in them, whenever it grows.
+void reserve_members(Json& object, std::size_t count) {
+  object.get_ref<Json::object_t&>().reserve(count);
+}
+
 // Keeps the items with the smallest `distances` that fit in `budget` bytes, in their original
 // order. The result's "reach" is the distance of the nearest omitted item.
 Json nearest(const std::vector<Duration>& distances, const std::function<Json(std::size_t)>& item,
@@ -54,6 +59,7 @@ Json nearest(const std::vector<Duration>& distances, const std::function<Json(st
   std::ranges::sort(order);
 
   Json result{{"reach", in_seconds(Duration::max())}, {"items", Json::array()}};
+  reserve_members(result, 8);
   std::map<std::size_t, Json> kept;
   for (const auto& [distance, index] : order) {
     Json json = item(index);
@@ -95,6 +101,7 @@ class DiagramWriter {
               {"subjectsTitle", diagram_.subjects_title},
               {"cycle", Json::array()},
               {"plots", Json::array()}};
+    reserve_members(json, 32);
     for (const Time at : detailed_) json["detailed"].push_back(in_seconds(at));
     for (const Time at : instants_) json["instants"].push_back(in_seconds(at));
 
@@ -282,13 +289,15 @@ class DiagramWriter {
 
   Json of(const Message& it) const {
     const Content& content = it.content;
-    Json json{{"from", it.from},
-              {"to", it.to},
-              {"sent", in_seconds(it.sent)},
-              {"kind", content.kind},
-              {"gist", content.gist},
-              {"text", shortened(content.text, max_text_bytes)},
-              {"subjects", content.subjects}};
+    Json json = Json::object();
+    reserve_members(json, 12);
+    json["from"] = it.from;
+    json["to"] = it.to;
+    json["sent"] = in_seconds(it.sent);
+    json["kind"] = content.kind;
+    json["gist"] = content.gist;
+    json["text"] = shortened(content.text, max_text_bytes);
+    json["subjects"] = content.subjects;
     json["id"] = &it - diagram_.messages.data();
     if (it.arrived) json["arrived"] = in_seconds(*it.arrived);
     json["tone"] = content.routine ? "routine" : "plain";
