@@ -155,6 +155,10 @@ inline constexpr Bug damage_taken_for_torn{
     "damage-taken-for-torn",
     "recent damage is cut off as if it were an interrupted write, and the replica stays eligible",
     "a replica that may have lost a record does not lead before the others were asked"};
+inline constexpr Bug stale_summary_trusted{
+    "stale-summary-trusted",
+    "a truncation leaves the segment's summary, and the next start believes it",
+    "a summary is removed before its batches change, and is checked against its segment"};
 inline constexpr Bug kafka_13649{
     "kafka-13649", "a starting broker checks logins and requests against the metadata that it has",
     "it first learns all that was committed before its start"};
@@ -216,6 +220,7 @@ inline constexpr std::array of_broker{&kip_101,
                                       &follower_misses_tombstone,
                                       &compaction_forgets_producer,
                                       &damage_taken_for_torn,
+                                      &stale_summary_trusted,
                                       &kafka_13649,
                                       &access_remembered,
                                       &forwarded_as_broker};

@@ -44,6 +44,14 @@ inline constexpr Probe log_truncated{"log_truncated",
                                      "a follower begins to cut records off its log"};
 inline constexpr Probe log_starts_over{"log_starts_over",
                                        "a follower begins to replace its whole log"};
+inline constexpr Probe summary_saved{"summary_saved", "a log has written a segment's summary"};
+inline constexpr Probe summary_used{"summary_used",
+                                    "a start skips the batches that a summary covers"};
+inline constexpr Probe summary_ignored{"summary_ignored",
+                                       "a start finds a summary that is damaged or does not fit"};
+inline constexpr Probe index_loaded{"index_loaded", "a segment's index is loaded from its summary"};
+inline constexpr Probe index_rebuilt{
+    "index_rebuilt", "a segment's index is built from its batches, because its summary is lost"};
 inline constexpr Probe producers_read_back{
     "producers_read_back", "a truncation has to read the state of producers from the segments"};
 inline constexpr Probe damaged_log_repaired{
@@ -197,6 +205,11 @@ inline constexpr std::array of_broker{&isr_grows,
                                       &log_truncated,
                                       &log_starts_over,
                                       &producers_read_back,
+                                      &summary_saved,
+                                      &summary_used,
+                                      &summary_ignored,
+                                      &index_loaded,
+                                      &index_rebuilt,
                                       &damaged_log_repaired,
                                       &damaged_log_cut,
                                       &log_start_raised,

@@ -52,7 +52,9 @@ Result<> PartitionLog::flush_here() {
 
   const std::int64_t target = written_end_;
   if (target == durable_end_) return {};
-  for (const SegmentPtr& segment : segments_.unsynced()) {
+  const std::vector<SegmentPtr> unsynced = segments_.unsynced();
+  const SegmentSummary covered = unsynced.empty() ? SegmentSummary() : unsynced.back()->summary();
+  for (const SegmentPtr& segment : unsynced) {
     if (const Result<> synced = segments_.sync(*segment); !synced) {
       sync_failed(synced.error());
       return synced;
@@ -72,6 +74,8 @@ Result<> PartitionLog::flush_here() {
   // Known bug: batches that were written during the sync count as synced.
   if (bug(bugs::sync_credited_with_later_writes)) durable_end_ = written_end_;
   producers_.settle(durable_end_);
+  if (covered.next_offset == durable_end_ && !unsynced.empty())
+    unsynced.back()->note_durable(covered);
   context_.trace.emit(trace_log_synced, {{"log", directory_}, {"durable_end", durable_end_}});
   tell_progress();
   return {};

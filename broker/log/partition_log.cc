@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "broker/catalog/bugs.h"
+#include "broker/log/own_fiber.h"
 #include "broker/log/trace_points.h"
 
 namespace faultline {
@@ -87,6 +88,8 @@ Result<std::unique_ptr<PartitionLog>> PartitionLog::open(
   // The log may acknowledge unsynced records only after it has recorded this mode on the disk. If
   // that write fails, the log syncs before each acknowledgement until configure() succeeds.
   if (!config.group_commit() && !log->note_page_cache(true)) log->config_.flush_messages = 1;
+  log->plan_summaries(log->durable_end_);
+  log->start_summarizer();
   return log;
 }
 
@@ -210,7 +213,11 @@ Result<> PartitionLog::close() {
       [&] { return fence_.has_value() || (written_end_ == log_end_ && !cut_to_.has_value()); }));
   if (fence_.has_value()) return *fence_;
   TRY(flush());
-  return save_checkpoint(Closing::yes);
+  TRY(save_checkpoint(Closing::yes));
+  // The log is complete without its summaries.
+  static_cast<void>(
+      on_own_fiber(tasks_, "log.summarizer", [this] { return save_summaries(Closing::yes); }));
+  return {};
 }
 
 // Waits for the fibers instead of cancelling them. A cancelled disk operation may still take effect

@@ -30,6 +30,8 @@
 //                    (log_segments.h)
 //   CheckpointFiles  the small files that recovery starts from
 //                    (checkpoint_files.h)
+//   the summarizer   writes the summaries with which recovery skips batches
+//                    (summarizer.cc)
 //   TailCache        the newest batches in memory
 //                                                             (tail_cache.h)
 //   Retention        which segments are too old or too many
@@ -392,6 +394,12 @@ class PartitionLog {
   Result<> save_epochs();
   Result<> note_page_cache(bool used);
 
+  // summarizer.cc
+  void plan_summaries(std::int64_t end);
+  bool needs_summary(const Segment& segment) const;
+  void start_summarizer();
+  Result<> save_summaries(Closing closing);
+
   // append.cc
   void note_producer_early(const protocol::BatchView& batch);
   std::int64_t first_offset_of(const Slice& batches) const;
@@ -495,6 +503,8 @@ class PartitionLog {
   bool writer_runs_ = false;
   bool flusher_runs_ = false;
   bool cutter_runs_ = false;
+  bool summarizer_runs_ = false;
+  bool summaries_due_ = false;  // Whether the summarizer has to begin another pass.
   std::function<void()> listener_;
   std::function<void()> written_listener_;
   std::function<Result<>(std::int64_t)> synced_listener_;

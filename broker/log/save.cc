@@ -30,6 +30,7 @@ Result<> PartitionLog::save_files(Closing closing, std::int64_t log_start) {
   // Skip this step while the log is being truncated below the durable end, or while the producer
   // state is incomplete.
   if (promised_max_ >= durable_end_ && !reading_back_producers_) {
+    plan_summaries(durable_end_);
     TRY(checkpoints_.save(ProducerCheckpoint{durable_end_, producers_.entries_at(durable_end_),
                                              producers_.transactions().ended_below(durable_end_)}));
   }
@@ -40,6 +41,7 @@ Result<> PartitionLog::save_files(Closing closing, std::int64_t log_start) {
       std::min(noted_high_watermark(), promised_max_), closed, page_cache_ && !closed}));
   // Update the log start under the lock, so that the next save does not write the old value again.
   log_start_ = std::max(log_start_, log_start);
+  start_summarizer();
   return {};
 }
 

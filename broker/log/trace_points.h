@@ -11,6 +11,7 @@ namespace faultline {
 
 inline constexpr TracePoint trace_log_opened{"log.opened", TraceLevel::info};
 inline constexpr TracePoint trace_log_refused{"log.refused", TraceLevel::error};
+inline constexpr TracePoint trace_log_summary_ignored{"log.summary_ignored", TraceLevel::info};
 inline constexpr TracePoint trace_log_fenced{"log.fenced", TraceLevel::error};
 inline constexpr TracePoint trace_log_no_space{"log.no_space", TraceLevel::warning};
 inline constexpr TracePoint trace_log_synced{"log.synced", TraceLevel::debug};

@@ -227,6 +227,7 @@ Result<> PartitionLog::read_back_producers(const std::vector<replication::Produc
     if (segment->written_bytes == 0 || segment->base_offset >= end || segment->next_offset <= from)
       continue;
     const std::shared_ptr<File> file = TRY(segment->file(context_.disk, timeout()));
+    const Segment::IndexUse use = TRY(segment->use_index(context_.disk, timeout()));
     const SparseIndex::Entry* start = segment->index.at_or_before(from);
     BatchWalker walker(*file, timeout(), start == nullptr ? 0 : start->position,
                        segment->written_bytes);

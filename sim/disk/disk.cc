@@ -363,6 +363,8 @@ bool SimDisk::rot(std::string_view path) {
     return file->path.find(path) == std::string::npos || file->cache.size() == 0;
   });
   if (files.empty()) return false;
+  const auto is_named = [&](const auto& file) { return file->path.ends_with(path); };
+  if (std::ranges::any_of(files, is_named)) std::erase_if(files, std::not_fn(is_named));
 
   const std::shared_ptr<Inode>& chosen = files[random_.rot.below(files.size())];
   Inode& inode = *chosen;

@@ -38,6 +38,8 @@ usage: ./dev bench NAME [OPTIONS]
   bench partitions [--dir DIR]    what 10,000 idle partitions cost three brokers
   bench shares [--alone]          share groups: processor time for a record, and the pause after a
                                   kill, beside Apache Kafka or alone
+  bench start [--gigabytes 10]    the bytes and the time of a start with a large log, clean and
+                                  after a kill, beside Apache Kafka
   bench zookeeper [--alone]       costs, failover and a million znodes, beside Apache ZooKeeper or
                                   alone
   bench hunt [--budget 10m]       seeds and seconds until a blind hunt finds each known bug, by
@@ -97,7 +99,7 @@ cmd_bench() {
     exec "$PYTHON" -B "$ROOT/tests/bench/$1" \
       --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
   fi
-  if [[ ${1:-} == costs || ${1:-} == partitions || ${1:-} == shares ]]; then
+  if [[ ${1:-} == costs || ${1:-} == partitions || ${1:-} == shares || ${1:-} == start ]]; then
     need kcat openssl valgrind
     build_program
     exec "$PYTHON" -B "$ROOT/tests/bench/versus" \

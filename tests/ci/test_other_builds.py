@@ -18,7 +18,7 @@ THREADED = ("runtime", "asio", "conformance_real")
 # The parsers of bytes that come over the wire or from the disk.
 FUZZED = """protocol_requests record_batch quorum_frames quorum_log metadata_records log_recovery
     sealed_files compaction group_records transaction_record zookeeper_requests zookeeper_import
-    client_quotas http_request sasl_tokens tls_handshake zstd_frames""".split()
+    client_quotas http_request sasl_tokens tls_handshake zstd_frames segment_summary""".split()
 
 
 def dev_as_ci(*words, **variables):

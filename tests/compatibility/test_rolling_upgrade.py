@@ -3,6 +3,7 @@
 import concurrent.futures
 import contextlib
 import itertools
+import pathlib
 import threading
 
 import pytest
@@ -109,6 +110,24 @@ def test_brokers_keep_each_transaction_and_a_groups_offsets():
         assert (
             faultline(*whole, "-g", "readers", "--isolation-level", "read_committed").stdout == ""
         )
+
+
+def test_the_release_removes_the_summaries_of_segments_and_they_come_back():
+    def summaries():
+        return list(pathlib.Path(cluster.directory).glob("node-1/data/orders-0/*.log.tmp"))
+
+    with Cluster(1, program=program_of(RELEASE)) as cluster:
+        address, release, written = cluster.address, cluster.program, []
+        faultline("topic", "create", "orders", "--set", "segment.bytes=300", "-b", address)
+        for program in (FAULTLINE, release, FAULTLINE):
+            for _ in range(5):
+                written.append(f"record-{len(written)}")
+                faultline("produce", "orders", "-b", address, input=written[-1] + "\n")
+            cluster.program = program
+            cluster.run("restart", "1")
+            eventually("the summaries", lambda own=program: bool(summaries()) == (own != release))
+            whole = "consume", "orders", "--from", "earliest", "--exit-at-end", "-b", address
+            assert faultline(*whole).stdout.split() == written
 
 
 def test_an_ensemble_keeps_each_znode_and_its_sessions():

@@ -102,7 +102,9 @@ Result<> LogRewrite::install(bool purges) {
     if (purges) ++log.times_purged_;
     forget_emptied_transactions(log, *segment, abort_markers);
     for (const SegmentPtr& old : replaced)
-      TRY(log.segments_.remove_file(old->path, EraseCause::compaction));
+      TRY(log.segments_.remove_files_of(*old, EraseCause::compaction));
+    segment->plan_summary(segment->next_offset);
+    log.start_summarizer();
     return {};
   }));
   draft_.reset();

@@ -6,6 +6,7 @@
 #include "broker/log/checkpoint/producer_checkpoint.h"
 #include "broker/log/recovery/damaged_log.h"
 #include "broker/log/recovery/zero_filling_file.h"
+#include "broker/log/summary/segment_summary.h"
 
 namespace faultline {
 
@@ -159,6 +160,10 @@ Result<> DamagedLog::rewrite(const SegmentInspection& inspection, const Source& 
                              bool compacted) const {
   const std::string path = path_of(inspection.file.text());
   const std::string draft_path = path + std::string(draft_suffix);
+  const Result<> unsummarized = eraser().remove(summary_path_of(path), EraseCause::own_file);
+  if (!unsummarized && unsummarized.error() != Errc::not_found) return unsummarized;
+  TRY(disk_.sync_dir(directory_, timeout_.deadline()));
+
   const auto write_draft = [&]() -> Result<> {
     const std::unique_ptr<ZeroFillingFile> old =
         TRY(ZeroFillingFile::open(disk_, path, timeout_.deadline()));

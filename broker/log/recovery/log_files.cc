@@ -117,9 +117,7 @@ Result<std::optional<Slice>> read_log_file(Disk& disk, DiskTimeout timeout,
   return bytes.error();
 }
 
-bool LogFiles::has(std::string_view name) const {
-  return std::ranges::find(names, name) != names.end();
-}
+bool LogFiles::has(std::string_view name) const { return std::ranges::binary_search(names, name); }
 
 Result<LogFiles> LogFiles::read(Disk& disk, DiskTimeout timeout, const std::string& directory,
                                 const std::optional<DurableExtent>& known) {

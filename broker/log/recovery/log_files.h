@@ -51,7 +51,7 @@ struct LogFiles {
 
   bool has(std::string_view name) const;
 
-  std::vector<std::string> names;  // The names of all files in the directory.
+  std::vector<std::string> names;  // The names of all files in the directory, sorted.
   Checkpoint checkpoint_state = Checkpoint::missing;
   /// If the file is missing or damaged, this checkpoint describes a log that starts with its first
   /// segment.
@@ -65,6 +65,7 @@ struct LogFiles {
     EraseCause cause = EraseCause::own_file;
   };
   /// The log's drafts, its deleted, replaced and empty segments, and those below the log start.
+  /// Each summary is here too, until recovery has checked it.
   std::vector<Leftover> leftovers;
   std::uint32_t segments_below_start = 0;
   /// If the compaction checkpoint is damaged, the segment names show how far the log was rewritten.

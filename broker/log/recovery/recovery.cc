@@ -8,11 +8,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "base/endian.h"
 #include "broker/catalog/bugs.h"
+#include "broker/catalog/probes.h"
 #include "broker/log/checkpoint/unrepaired_ranges.h"
 #include "broker/log/recovery/bad_batch.h"
+#include "broker/log/summary/summary_check.h"
+#include "broker/log/trace_points.h"
+#include "runtime/small_files.h"
 #include "runtime/stray.h"
 
 namespace faultline {
@@ -39,6 +44,10 @@ class Recovery {
   Result<> read_producers();
   Result<> finish_interrupted_reset();
   Result<> walk_all();
+  Result<std::size_t> walk_segments();
+  Result<> skip_summarized(Segment& segment, const LogFiles::SegmentFile& found,
+                           std::int64_t must_end_at);
+  void keep_used_summaries();
   Result<> close_walked(Segment& segment);
   Result<std::optional<BatchHeader>> next_durable(BatchWalker& walker) const;
   Result<bool> walk_segment(Segment& segment, std::uint64_t file_bytes, std::int64_t must_end_at);
@@ -48,7 +57,7 @@ class Recovery {
   Result<> check_appendable();
   Result<> note_damage();
   Result<> note_torn();
-  Duration age_of(const BatchHeader& first) const;
+  Duration age_of(std::int64_t first_timestamp) const;
   Result<> cut(std::size_t first_removed);
   Result<> drop_all(EraseCause cause);
   Result<> make_durable();
@@ -81,7 +90,10 @@ class Recovery {
   LogFiles files_;
   RecoveredLog log_;
   bool producers_lost_ = false;  // Whether the producer file is damaged.
-  ProducerStates producers_;     // The producer state, rebuilt from the batches alone.
+  /// A summary may cover batches of producers up to this offset, because the producer file does.
+  std::int64_t producers_saved_to_ = 0;
+  /// The producer state, rebuilt from the batches alone. It is whole if producers_saved_to_ is 0.
+  ProducerStates producers_;
   // The producer state, rebuilt from the producer file and the batches after its end offset.
   ProducerStates producers_since_save_;
   std::int64_t end_ = 0;               // The end offset of the valid prefix found so far.
@@ -140,6 +152,7 @@ Result<> Recovery::read_producers() {
   Result<ProducerCheckpoint> producers = ProducerCheckpoint::decode(bytes.value_or(Slice()));
   producers_lost_ = !producers;
   if (producers) log_.saved_producers = std::move(*producers);
+  producers_saved_to_ = log_.saved_producers.end_offset;
   producers_since_save_.restore(log_.saved_producers.entries, {}, log_.saved_producers.ended);
   return {};
 }
@@ -188,9 +201,9 @@ Result<> Recovery::check_batch(const BatchHeader& header, std::int64_t expected)
 // Estimates a segment's age from its first batch. Otherwise, on a broker that restarts
 // occasionally, a slowly growing segment would never be old enough to be closed, and retention
 // could never remove it. An age above segment.ms makes no difference.
-Duration Recovery::age_of(const BatchHeader& first) const {
-  if (first.max_timestamp < 0) return {};
-  const std::int64_t age_ms = to_unix_ms(context_.clock.wall_now()) - first.max_timestamp;
+Duration Recovery::age_of(std::int64_t first_timestamp) const {
+  if (first_timestamp < 0) return {};
+  const std::int64_t age_ms = to_unix_ms(context_.clock.wall_now()) - first_timestamp;
   return std::chrono::milliseconds(std::clamp(age_ms, std::int64_t{0}, config_.segment_ms));
 }
 
@@ -206,12 +219,54 @@ Result<std::optional<BatchHeader>> Recovery::next_durable(BatchWalker& walker) c
   return walker.next(BatchWalker::Depth::checksums);
 }
 
+// Continues after the batches that the segment's summary covers, if it has a valid one.
+Result<> Recovery::skip_summarized(Segment& segment, const LogFiles::SegmentFile& found,
+                                   std::int64_t must_end_at) {
+  if (files_.checkpoint_state != LogFiles::Checkpoint::read ||
+      !files_.has(summary_path_of(found.text())))
+    return {};
+  const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout_));
+  const Result<SegmentSummary> summary =
+      read_summary(context_.disk, timeout_, segment.path, *file,
+                   {.file = found,
+                    .epochs = files_.epochs,
+                    .log_start = log_.checkpoint.log_start,
+                    .durable_end = must_end_at,
+                    .producers_end = producers_saved_to_,
+                    .epoch_before = log_.epochs.latest().value_or(0)});
+  if (!summary) {
+    if (!content_is_lost(summary.error())) return summary.error();
+    reachable(probes::summary_ignored);
+    context_.trace.emit(trace_log_summary_ignored,
+                        {{"segment", segment.path}, {"why", to_string(summary.error())}});
+    return {};
+  }
+
+  reachable(probes::summary_used);
+  const std::vector<EpochStart>& epochs = files_.epochs.entries();
+  const auto from = [&](std::int64_t offset) {
+    return std::ranges::lower_bound(epochs, offset, {}, &EpochStart::start_offset);
+  };
+  // The first segment may begin with an epoch that the file still has from an earlier segment.
+  if (const std::optional<std::int32_t> first = files_.epochs.epoch_at(end_))
+    log_.epochs.assign(*first, end_);
+  for (const EpochStart& entry : std::span(from(end_), from(summary->next_offset)))
+    log_.epochs.assign(entry.epoch, entry.start_offset);
+  // The file lacks the epochs below the log start.
+  log_.epochs.assign(summary->last.leader_epoch, summary->next_offset - 1);
+
+  segment.restore(*summary);
+  segment.first_append = context_.clock.now() - age_of(summary->first_timestamp);
+  end_ = summary->next_offset;
+  return {};
+}
+
 // Scans one segment, and returns whether the log continues after it. `must_end_at` is the recovery
 // point, limited to this segment.
 Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes,
                                     std::int64_t must_end_at) {
   const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout_));
-  BatchWalker walker(*file, timeout_, 0, file_bytes);
+  BatchWalker walker(*file, timeout_, segment.written_bytes, file_bytes);
   tail_file_bytes_ = file_bytes;
 
   for (;;) {
@@ -255,7 +310,8 @@ Result<bool> Recovery::walk_segment(Segment& segment, std::uint64_t file_bytes,
     }
 
     log_.epochs.assign((*next)->leader_epoch, end_);
-    if (segment.written_bytes == 0) segment.first_append = context_.clock.now() - age_of(**next);
+    if (segment.written_bytes == 0)
+      segment.first_append = context_.clock.now() - age_of((*next)->max_timestamp);
     segment.add(**next);
     end_ = (*next)->next_offset();
     note_producer(**next);
@@ -313,10 +369,14 @@ Result<> Recovery::close_walked(Segment& segment) {
   return {};
 }
 
-/// Scans the segments in order to find the valid prefix of the log, and removes everything after
-/// that prefix.
-Result<> Recovery::walk_all() {
+/// Scans the segments in order to find the valid prefix of the log. Returns the number of its
+/// files.
+Result<std::size_t> Recovery::walk_segments() {
   const LogCheckpoint& checkpoint = log_.checkpoint;
+  log_.segments.clear();
+  log_.epochs = {};
+  producers_ = {};
+  report_.checked_bytes = segments_written_ = 0;
   end_ = files_.segments.empty() ? checkpoint.log_start : files_.segments.front().base_offset;
   if (!files_.segments.empty() && files_.segments.front().base_offset > checkpoint.log_start) {
     // Below the recovery point nothing may be missing. Above it, the first file can be a leftover
@@ -340,16 +400,30 @@ Result<> Recovery::walk_all() {
     segment->generation = found.generation;
     const bool last = index + 1 == files_.segments.size();
     const std::int64_t limit = last ? INT64_MAX : files_.segments[index + 1].base_offset;
-    goes_on = TRY(walk_segment(*segment, found.bytes, std::min(checkpoint.recovery_point, limit)));
+    const std::int64_t must_end_at = std::min(checkpoint.recovery_point, limit);
+    TRY(skip_summarized(*segment, found, must_end_at));
+    goes_on = TRY(walk_segment(*segment, found.bytes, must_end_at));
     log_.segments.push_back(std::move(segment));
   }
 
   if (lacks_durable())
     return incomplete(fmt::format("the log ends at {}, and has had more on its disk", end_));
+  return index;
+}
+
+/// Finds the valid prefix of the log, and removes everything after that prefix.
+Result<> Recovery::walk_all() {
+  std::size_t valid_files = TRY(walk_segments());
+  // A producer file that ends after the log is useless, so the skipped batches are needed after
+  // all.
+  if (producers_saved_to_ > end_) {
+    producers_saved_to_ = 0;
+    valid_files = TRY(walk_segments());
+  }
   TRY(check_appendable());
-  TRY(cut(index));
+  TRY(cut(valid_files));
   if (end_ < log_.compaction.reach) TRY(finish_interrupted_reset());
-  return end_ < checkpoint.log_start ? drop_all(EraseCause::log_start) : Result<>();
+  return end_ < log_.checkpoint.log_start ? drop_all(EraseCause::log_start) : Result<>();
 }
 
 // Completes a log reset that a crash interrupted. The remaining segments cannot be kept: compaction
@@ -430,6 +504,16 @@ Result<bool> Recovery::was_begun_by_log(const Segment& segment) {
          std::ranges::count(bytes, 0) == std::ssize(bytes);
 }
 
+// Any other summary is removed, because it could fit again when the log has changed.
+void Recovery::keep_used_summaries() {
+  std::set<std::string> used;
+  for (const auto& segment : log_.segments) {
+    if (segment->has_summary()) used.insert(summary_path_of(segment->path));
+  }
+  std::erase_if(files_.leftovers,
+                [&](const LogFiles::Leftover& file) { return used.contains(path_of(file.name)); });
+}
+
 /// Removes leftover files, and syncs the segments that may not be durable yet.
 Result<> Recovery::make_durable() {
   // A process may have been killed between the rename of a rewritten segment and the sync of its
@@ -502,6 +586,7 @@ Result<RecoveredLog> Recovery::run() {
     files_.leftovers.push_back({std::string(producer_file)});
     log_.saved_producers = {};
   }
+  keep_used_summaries();
   TRY(make_durable());
 
   // Epochs without batches are only in the epoch file.

@@ -7,8 +7,8 @@
 // the checkpoint's recovery point or below the end of the `DurableExtent` must be present. So
 // recovery scans the log in two parts:
 //
-// - Below the recovery point, it reads the headers. The checksums of these batches are verified
-//   whenever they are read.
+// - Below the recovery point, it reads each segment's summary (summary_check.h), and the headers
+//   that no valid summary covers. These batches are verified whenever they are read.
 // - From the recovery point on, it verifies every checksum. Offsets must be contiguous, and epochs
 //   must not decrease.
 //

@@ -42,6 +42,9 @@ UnrepairedRanges PartitionLog::read_unrepaired() {
 // Requires: segments_.lock(), write_lock_ and sync_lock_ are held, so that the batches stay where
 // they are.
 Result<bool> PartitionLog::repair_locked(const Slice& batches) {
+  const Result<BatchHeader> first = read_batch_header(batches);
+  const std::int64_t begin = std::max(first ? first->base_offset : 0, log_start_);
+  const Segment::IndexUse use = TRY(segments_.holding(begin)->use_index(context_.disk, timeout()));
   const RepairLocation location =
       TRY(repair_location(batches, segments_, epochs_, written_end_, directory_));
   Segment& segment = *location.segment;
@@ -49,6 +52,13 @@ Result<bool> PartitionLog::repair_locked(const Slice& batches) {
   // Read first, because a partial write to an unreadable sector would fail and fence the log.
   const Slice old = TRY(readable->read_at(location.position, batches.size(), timeout().deadline()));
   if (std::ranges::equal(old.bytes(), batches.bytes())) return false;
+
+  // If the damage existed when the headers were last walked, the index and the summary have it too.
+  if (misleads_index(old, batches)) {
+    segment.doubt_index();
+    TRY(segment.remove_summary(context_.eraser(timeout().deadline())));
+    TRY(context_.disk.sync_dir(directory_, timeout().deadline()));
+  }
 
   const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout()));
   const Result<> written =
@@ -71,10 +81,8 @@ Result<bool> PartitionLog::repair_locked(const Slice& batches) {
   // Concurrent reads may have reported the same damage again, so discard their reports.
   segment.suspects.erase(segment.suspects.lower_bound(location.begin),
                          segment.suspects.lower_bound(location.end));
-  // If the damage existed when the log was opened, the index was built from damaged batches. The
-  // index stays unchanged if the segment has further damage.
-  if (misleads_index(old, batches))
-    static_cast<void>(segment.index_again(context_.disk, timeout()));
+  // The index stays unchanged if the segment has further damage.
+  if (segment.is_index_in_doubt()) static_cast<void>(segment.index_again(context_.disk, timeout()));
   segments_.close_file(location.segment);
   return true;
 }
@@ -83,7 +91,6 @@ Result<std::int64_t> PartitionLog::scrub(std::int64_t offset, std::size_t bytes)
   offset = std::max(offset, log_start_);
   if (offset >= durable_end_) return offset;
   const SegmentPtr segment = segments_.holding(offset);
-  const std::int64_t following = segment->run_of(offset).next_offset;
   const Result<ReadResult> found =
       read(offset, {.upper_bound = durable_end_, .max_bytes = bytes, .from_disk = true});
   segments_.close_file(segment);
@@ -93,7 +100,7 @@ Result<std::int64_t> PartitionLog::scrub(std::int64_t offset, std::size_t bytes)
   const Error& why = found.error();
   if (why == Errc::corrupt || why == Errc::io_error || why == Errc::not_found ||
       why == Errc::invalid_argument)
-    return following;
+    return offset < segment->next_offset ? segment->run_of(offset).next_offset : offset;
   return why;
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <string_view>
+#include <tuple>
 
 namespace faultline {
 
@@ -55,10 +56,14 @@ Result<RepairLocation> repair_location(const Slice& batches, const LogSegments& 
 }
 
 bool misleads_index(const Slice& old, const Slice& batches) {
+  const auto summarized = [](const BatchHeader& header) {
+    return std::tuple(header.max_timestamp, header.empty, header.thinned, header.purged,
+                      header.has_producer(), header.checksum, header.leader_epoch);
+  };
   for (std::size_t at = 0; at < batches.size();) {
     const BatchHeader header = *read_batch_header(batches.from(at));
     const Result<BatchHeader> was = read_batch_header(old.from(std::min(at, old.size())));
-    if (!was || was->newest_record_ms() != header.newest_record_ms()) return true;
+    if (!was || summarized(*was) != summarized(header)) return true;
     at += header.bytes;
   }
   return false;

@@ -37,8 +37,8 @@ Result<RepairLocation> repair_location(const Slice& batches, const LogSegments& 
                                        const EpochCache& epochs, std::int64_t written_end,
                                        const std::string& directory);
 
-/// Returns whether the timestamps in the damaged bytes `old` differ from those in the intact
-/// `batches`. If so, the segment's index may be wrong.
+/// Returns whether the damaged bytes `old` differ from the intact `batches` in a field that the
+/// segment's index or summary takes from them.
 bool misleads_index(const Slice& old, const Slice& batches);
 
 }  // namespace faultline

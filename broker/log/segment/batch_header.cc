@@ -37,6 +37,7 @@ Result<BatchHeader> read_batch_header(Bytes bytes) {
   header.base_offset = load_be<std::int64_t>(at + at_base_offset);
   const auto length = load_be<std::int32_t>(at + at_length);
   header.leader_epoch = load_be<std::int32_t>(at + at_leader_epoch);
+  header.checksum = load_be<std::uint32_t>(at + at_checksum);
   header.last_offset_delta = load_be<std::int32_t>(at + at_last_offset_delta);
   header.max_timestamp = load_be<std::int64_t>(at + at_max_timestamp);
   header.producer_id = load_be<std::int64_t>(at + at_producer_id);

@@ -40,6 +40,7 @@ struct BatchHeader {
   /// Whether the batch is a marker with a wrong checksum. The outcome of its transaction is then
   /// unknown.
   bool damaged_marker = false;
+  std::uint32_t checksum = 0;  // As the header has it. It may not match the batch.
   std::optional<protocol::MarkerRecord> marker{};
 
   std::int64_t last_offset() const { return base_offset + last_offset_delta; }

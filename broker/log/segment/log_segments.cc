@@ -38,6 +38,10 @@ SegmentPtr LogSegments::holding(std::int64_t offset) const {
   return *std::prev(after);
 }
 
+bool LogSegments::contains(const SegmentPtr& segment) const {
+  return segment->base_offset >= first()->base_offset && holding(segment->base_offset) == segment;
+}
+
 std::uint64_t LogSegments::size_bytes() const {
   std::uint64_t bytes = 0;
   for (const SegmentPtr& segment : segments_) bytes += segment->assigned_bytes;
@@ -45,15 +49,11 @@ std::uint64_t LogSegments::size_bytes() const {
 }
 
 std::uint64_t LogSegments::bytes_between(std::int64_t offset, std::int64_t end) const {
-  const auto position = [](const Segment& segment, std::int64_t wanted) -> std::uint64_t {
-    if (wanted >= segment.next_offset) return segment.written_bytes;
-    const SparseIndex::Entry* entry = segment.index.at_or_before(wanted);
-    return entry == nullptr ? 0 : entry->position;
-  };
   std::uint64_t bytes = 0;
   for (auto segment = segments_.rbegin();
        segment != segments_.rend() && (*segment)->next_offset > offset; ++segment) {
-    bytes += position(**segment, end) - position(**segment, offset);
+    bytes += (*segment)->position_near(end, /*rounds_up=*/true) -
+             (*segment)->position_near(offset, /*rounds_up=*/false);
   }
   return std::max<std::uint64_t>(bytes, 1);
 }
@@ -150,12 +150,17 @@ Result<> LogSegments::sync_all() {
 Result<bool> LogSegments::cut(std::int64_t end, EraseCause cause) {
   const SegmentPtr last = holding(end);
   while (segments_.back() != last) {
-    TRY(remove_file(segments_.back()->path, cause));
+    TRY(remove_files_of(*segments_.back(), cause));
     segments_.pop_back();
   }
 
   if (!last->has_file()) return true;
-  if (end < last->next_offset) TRY(last->cut(context_.disk, context_.trace, timeout(), end, cause));
+  if (end < last->next_offset) {
+    const Segment::IndexUse use = TRY(last->use_index(context_.disk, timeout()));
+    // Known bug: the summary stays, and describes batches that are gone.
+    if (!bug(bugs::stale_summary_trusted)) TRY(last->remove_summary(eraser(), end));
+    TRY(last->cut(context_.disk, context_.trace, timeout(), end, cause));
+  }
   if (last->next_offset < end) return false;
   // Truncate even if every whole batch stays, because a failed write may have left a partial batch.
   const std::shared_ptr<File> file = TRY(last->writable_file(context_.disk, timeout()));
@@ -165,7 +170,7 @@ Result<bool> LogSegments::cut(std::int64_t end, EraseCause cause) {
 
 Result<> LogSegments::remove_files(EraseCause cause) {
   for (auto segment = segments_.rbegin(); segment != segments_.rend(); ++segment)
-    TRY(remove_file((*segment)->path, cause));
+    TRY(remove_files_of(**segment, cause));
   return context_.disk.sync_dir(directory_, timeout().deadline());
 }
 
@@ -173,6 +178,7 @@ Result<std::uint32_t> LogSegments::remove_below(std::int64_t log_start, DeletedF
   std::uint32_t removed = 0;
   while (segments_.size() > 1 && segments_[1]->base_offset <= log_start) {
     const SegmentPtr segment = segments_.front();
+    TRY(segment->remove_summary(eraser()));
     const std::string renamed_path = segment->path + std::string(deleted_suffix);
     const Result<> renamed =
         eraser().mark_for_removal(segment->path, renamed_path, EraseCause::log_start);
@@ -211,7 +217,8 @@ std::optional<LogDamage> LogSegments::take_damage(std::int64_t log_start) {
       return LogDamage{.begin = std::max(run.base_offset, log_start),
                        .met_at = std::max(offset, log_start),
                        .end = run.next_offset,
-                       .bytes = static_cast<std::size_t>(run.bytes)};
+                       .bytes = static_cast<std::size_t>(run.bytes),
+                       .unreadable = !segment->has_whole_index()};
     }
 
     const std::optional<std::int64_t> failed = std::exchange(segment->read_failed_at, std::nullopt);

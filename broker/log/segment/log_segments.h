@@ -35,7 +35,8 @@ struct LogDamage {
   std::int64_t met_at = 0;  // The damage is at this offset or soon after it.
   std::int64_t end = 0;     // The end of the range, which is a batch boundary or the log end.
   std::size_t bytes = 0;    // An upper bound on the total size of the batches in the range.
-  /// A disk read failed somewhere in the range. Such damage cannot be repaired in place.
+  /// A disk read failed somewhere in the range, or the index of the range is lost too. Such damage
+  /// cannot be repaired in place.
   bool unreadable = false;
 };
 
@@ -52,6 +53,7 @@ class LogSegments {
   /// Returns the segment that holds or will hold `offset`. Requires: `offset` is not below the
   /// first segment.
   SegmentPtr holding(std::int64_t offset) const;
+  bool contains(const SegmentPtr& segment) const;
   /// Returns whether no segment has a written or pending batch.
   bool empty() const { return segments_.size() == 1 && segments_.back()->assigned_bytes == 0; }
   /// Returns the size of all batches, written or pending.
@@ -114,6 +116,8 @@ class LogSegments {
   std::uint64_t times_replaced() const { return times_replaced_; }
   /// Removes a file. A missing file is not an error.
   Result<> remove_file(const std::string& path, EraseCause cause);
+  /// Removes a segment's summary and its file, if they exist.
+  Result<> remove_files_of(Segment& segment, EraseCause cause);
   /// Durably removes the unused files left by rewrites up to offset `end`. These are files that a
   /// rewrite created or replaced.
   Result<> remove_replaced_files(std::int64_t end);

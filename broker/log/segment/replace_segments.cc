@@ -49,11 +49,17 @@ Result<> LogSegments::remove_file(const std::string& path, EraseCause cause) {
   return removed;
 }
 
+Result<> LogSegments::remove_files_of(Segment& segment, EraseCause cause) {
+  TRY(segment.remove_summary(eraser()));
+  return remove_file(segment.path, cause);
+}
+
 Result<> LogSegments::remove_replaced_files(std::int64_t end) {
   const std::vector<DirectoryEntry> entries =
       TRY(context_.disk.list(directory_, timeout().deadline()));
   std::set<std::string> in_use;
-  for (const SegmentPtr& segment : segments_) in_use.insert(segment->path);
+  for (const SegmentPtr& segment : segments_)
+    in_use.insert({segment->path, summary_path_of(segment->path)});
   for (const DirectoryEntry& entry : entries) {
     std::string_view text = entry.name;
     if (text.ends_with(draft_suffix)) text.remove_suffix(draft_suffix.size());

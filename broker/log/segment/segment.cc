@@ -8,11 +8,6 @@
 
 namespace faultline {
 
-namespace {
-// Closed segments are read in long runs, so one index entry for this many bytes is enough.
-constexpr std::uint64_t sealed_index_interval_bytes = 64 << 10;
-}  // namespace
-
 Segment::Segment(std::string_view directory, std::int64_t base, std::uint64_t index_interval_bytes,
                  Time now)
     : base_offset(base),
@@ -34,6 +29,9 @@ void Segment::count_in(LogCommons* commons) {
 void Segment::add(const BatchHeader& header) {
   ENSURE(header.base_offset == next_offset);
   index.add(header.base_offset, written_bytes, header.newest_record_ms());
+  if (written_bytes == 0) first_timestamp_ = header.max_timestamp;
+  if (header.has_producer()) producers_end_ = header.next_offset();
+  last_ = {written_bytes, header.checksum, header.leader_epoch};
   written_bytes += header.bytes;
   thinned = thinned || header.thinned;
   purged = purged || header.purged;
@@ -65,12 +63,14 @@ void Segment::seal() {
 }
 
 /// Keeps `opened` for later reads. If too many files are open for reading, the oldest is released
-/// first.
+/// first, with its index.
 void Segment::keep_for_reads(std::shared_ptr<File> opened) {
   if (commons_ != nullptr) {
+    std::erase(commons_->read_files, this);
     if (commons_->read_files.size() >= commons_->read_files_max) {
       Segment& oldest = *commons_->read_files.front();
       if (!oldest.writable_) oldest.file_.reset();
+      oldest.release_index();
       commons_->read_files.pop_front();
     }
     commons_->read_files.push_back(this);
@@ -125,9 +125,22 @@ Result<> Segment::walk(Disk& disk, DiskTimeout timeout, std::uint64_t position,
   }
 }
 
-Result<Segment::Location> Segment::find(Disk& disk, DiskTimeout timeout, std::int64_t offset) {
+Result<> Segment::visit_headers(Disk& disk, DiskTimeout timeout, const VisitHeader& visit) {
+  return walk(disk, timeout, 0, base_offset, visit);
+}
+
+// Like use_index(), and fails if `offset` has been cut off meanwhile.
+Result<Segment::IndexUse> Segment::use_index_at(Disk& disk, DiskTimeout timeout,
+                                                std::int64_t offset) {
   ENSURE(offset >= base_offset);
   ENSURE(offset < next_offset);
+  Result<IndexUse> use = use_index(disk, timeout);
+  if (use && offset >= next_offset) return corrupt_at(written_bytes, "the segment ends too early");
+  return use;
+}
+
+Result<Segment::Location> Segment::find(Disk& disk, DiskTimeout timeout, std::int64_t offset) {
+  const IndexUse use = TRY(use_index_at(disk, timeout, offset));
   const SparseIndex::Entry* entry = index.at_or_before(offset);
   std::optional<Location> location;
   TRY(walk(disk, timeout, entry == nullptr ? 0 : entry->position,
@@ -148,9 +161,8 @@ Result<> Segment::verify(Disk& disk, DiskTimeout timeout, const Location& locati
 
 Result<ReadResult> Segment::read(Disk& disk, DiskTimeout timeout, std::int64_t offset,
                                  const ReadLimits& limits) {
-  ENSURE(offset >= base_offset);
-  ENSURE(offset < next_offset);
-
+  // A sequential read needs the index only to report damage.
+  const IndexUse use = TRY(use_index_at(disk, timeout, offset));
   const std::uint64_t cuts = cuts_;
   std::uint64_t start = read_on_position_;
   // A sequential read starts at a batch boundary. In other reads, the batch that holds `offset` may
@@ -222,6 +234,7 @@ Result<std::int64_t> Segment::batch_at_timestamp(Disk& disk, DiskTimeout timeout
                                                  std::int64_t timestamp, std::int64_t from) {
   if (index.max_timestamp() < timestamp || from >= next_offset) return next_offset;
 
+  const IndexUse use = TRY(use_index_at(disk, timeout, std::max(from, base_offset)));
   const SparseIndex::Entry* entry = index.before_timestamp(timestamp);
   std::uint64_t position = entry == nullptr ? 0 : entry->position;
   std::int64_t expected = entry == nullptr ? base_offset : entry->offset;
@@ -254,6 +267,7 @@ Result<Segment::Newest> Segment::newest_batch(Disk& disk, DiskTimeout timeout, s
   if (index.max_timestamp_offset() >= from && next_offset <= to)
     return Newest{index.max_timestamp(), index.max_timestamp_offset()};
 
+  const IndexUse use = TRY(use_index(disk, timeout));
   Newest newest;
   TRY(walk(disk, timeout, 0, base_offset, [&](std::uint64_t, const BatchHeader& header) {
     if (header.next_offset() > to) return false;
@@ -275,6 +289,8 @@ Result<> Segment::cut(Disk& disk, Trace& trace, DiskTimeout timeout, std::int64_
   TRY(truncated);
 
   index.clear();
+  unloaded_bytes_ = 0;
+  doubt_index();
   read_on_offset_ = -1;
   written_bytes = location.position;
   assigned_bytes = location.position;
@@ -283,14 +299,25 @@ Result<> Segment::cut(Disk& disk, Trace& trace, DiskTimeout timeout, std::int64_
 }
 
 Result<> Segment::index_again(Disk& disk, DiskTimeout timeout) {
-  SparseIndex fresh = index;
-  fresh.clear();
-  TRY(walk(disk, timeout, 0, base_offset, [&](std::uint64_t position, const BatchHeader& header) {
-    fresh.add(header.base_offset, position, header.newest_record_ms());
+  Segment fresh({}, base_offset, 0, {});
+  fresh.index = index;
+  fresh.index.clear();
+  TRY(visit_headers(disk, timeout, [&](std::uint64_t, const BatchHeader& header) {
+    fresh.add(header);
     return true;
   }));
-  index = std::move(fresh);
+  take_contents(fresh.summary());
+  index = std::move(fresh.index);
+  unloaded_bytes_ = 0;
+  in_doubt_ = index_has_gap_ = false;
+  durable_ = planned_ = {};
   return {};
+}
+
+std::uint64_t Segment::position_near(std::int64_t offset, bool rounds_up) const {
+  if (offset >= next_offset) return written_bytes;
+  if (const SparseIndex::Entry* entry = index.at_or_before(offset)) return entry->position;
+  return rounds_up && offset > base_offset ? unloaded_bytes_ : 0;
 }
 
 Segment::Run Segment::run_of(std::int64_t offset) const {

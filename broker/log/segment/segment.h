@@ -4,9 +4,13 @@
 // A segment tracks how much of its file is written and synced, but leaves all decisions to the log.
 // Only the last segment of a log grows. Every read checks each batch's offset to detect misdirected
 // writes, and its checksum to detect bit rot. A mismatch fails with `corrupt`.
+//
+// The index entries that the segment's summary holds are loaded at their first use, and released
+// after its file is closed (summary_file.cc).
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -17,9 +21,11 @@
 #include "broker/log/segment/batch_walker.h"
 #include "broker/log/segment/segment_name.h"
 #include "broker/log/segment/sparse_index.h"
+#include "broker/log/summary/segment_summary.h"
 #include "broker/log/tail_cache.h"
 #include "runtime/disk.h"
 #include "runtime/erase.h"
+#include "runtime/sync.h"
 
 namespace faultline {
 
@@ -59,7 +65,7 @@ class Segment {
   /// timestamp.
   Time first_append;
   Time last_append;
-  SparseIndex index;
+  SparseIndex index;  // It has all of its entries only during use_index().
   /// The offsets at or near which a read has found corrupted bytes.
   std::set<std::int64_t> suspects;
   /// The offset of a read that failed with a disk error.
@@ -115,9 +121,47 @@ class Segment {
   /// odd, the file may be shorter than `written_bytes`.
   std::uint64_t cuts() const { return cuts_; }
 
-  /// Rebuilds the index from the batch headers in the file. Errors: as find. An error leaves the
-  /// index unchanged.
+  /// Rebuilds the index, and all else that a summary has, from the batch headers in the file.
+  /// Errors: as find. An error leaves them unchanged.
   Result<> index_again(Disk& disk, DiskTimeout timeout);
+  /// Notes that the index may come from damaged headers. The segment gets no summary until
+  /// index_again() succeeds.
+  void doubt_index() { in_doubt_ = true; }
+  bool is_index_in_doubt() const { return in_doubt_; }
+  /// Returns whether the index has entries for all parts of the file.
+  bool has_whole_index() const { return unloaded_bytes_ == 0 && !index_has_gap_; }
+
+  struct EndIndexUse {
+    void operator()(Segment* segment) const { --segment->index_users_; }
+  };
+  using IndexUse = std::unique_ptr<Segment, EndIndexUse>;
+  /// Loads the index, and keeps it in memory while the result lives. Builds it from the headers if
+  /// the summary is lost. Suspends only if the index is not in memory.
+  /// Errors: as Disk::open and File::read_at.
+  Result<IndexUse> use_index(Disk& disk, DiskTimeout timeout);
+  /// Frees the index if the summary has it, the file is closed, and no damage waits for a repair.
+  void release_index();
+  /// Estimates the position of the batch that holds `offset`. Without the index, returns the start
+  /// of the part that may hold it, or the end of that part if `rounds_up`.
+  std::uint64_t position_near(std::int64_t offset, bool rounds_up) const;
+
+  /// Describes the written batches.
+  SegmentSummary summary() const;
+  /// Begins with the batches that the summary on the disk describes. Requires: nothing is added
+  /// yet.
+  void restore(const SegmentSummary& saved);
+  bool has_summary() const { return saved_.bytes != 0; }
+  /// Notes an earlier result of summary(), whose batches have become durable.
+  void note_durable(const SegmentSummary& durable) { durable_ = durable; }
+  /// Chooses what the next summary covers: the batches below `end`, which are durable.
+  void plan_summary(std::int64_t end);
+  /// Returns whether the planned summary covers more than the saved one, and may be written.
+  bool needs_summary(std::int64_t recovery_point) const;
+  /// Writes the planned summary. Requires: no durable batch changes meanwhile. Errors: as the disk.
+  Result<> save_summary(Disk& disk, DiskTimeout timeout, bool syncs);
+  /// Removes the summary if it may cover batches from `from` on. Call this before they change. Does
+  /// not sync. Errors: as Disk::remove.
+  Result<> remove_summary(const Eraser& eraser, std::int64_t from = 0);
 
   /// The batches between two adjacent index entries. Their position is known without reading them.
   struct Run {
@@ -126,7 +170,8 @@ class Segment {
     std::uint64_t position = 0;
     std::uint64_t bytes = 0;
   };
-  /// Returns the run that holds `offset`. Requires: base_offset <= offset < next_offset.
+  /// Returns the run that holds `offset`, which is long unless has_whole_index().
+  /// Requires: base_offset <= offset < next_offset.
   Run run_of(std::int64_t offset) const;
 
   /// Returns whether the index and the position of the last read lie inside the file.
@@ -153,6 +198,15 @@ class Segment {
                 Visit&& visit, BatchWalker::Depth depth = BatchWalker::Depth::headers);
   Error corrupt_at(std::uint64_t position, std::string_view what) const;
   void keep_for_reads(std::shared_ptr<File> opened);
+  using VisitHeader = std::function<bool(std::uint64_t position, const BatchHeader& header)>;
+  Result<> visit_headers(Disk& disk, DiskTimeout timeout, const VisitHeader& visit);
+  Result<IndexUse> use_index_at(Disk& disk, DiskTimeout timeout, std::int64_t offset);
+
+  // summary_file.cc
+  void take_contents(const SegmentSummary& summary);
+  Result<std::vector<SparseIndex::Entry>> read_index(Disk& disk, DiskTimeout timeout) const;
+  Result<> load_index(Disk& disk, DiskTimeout timeout);
+  Result<> rebuild_index(Disk& disk, DiskTimeout timeout);
 
   LogCommons* commons_ = nullptr;
   Counted counted_;
@@ -165,6 +219,22 @@ class Segment {
   // The end of the last read from the file. A sequential consumer continues there without a search.
   std::int64_t read_on_offset_ = -1;
   std::uint64_t read_on_position_ = 0;
+
+  // See SegmentSummary.
+  std::int64_t first_timestamp_ = SparseIndex::no_timestamp;
+  std::int64_t producers_end_ = 0;
+  BatchMark last_;
+  // These three have 0 bytes if there is none.
+  SegmentSummary durable_;
+  SegmentSummary planned_;
+  SegmentSummary saved_;            // What the summary's file is known to hold.
+  std::int64_t summary_reach_ = 0;  // That file covers no more, even after a failed write.
+
+  std::uint64_t unloaded_bytes_ = 0;  // The index in memory has no entries below this position.
+  std::uint32_t index_users_ = 0;
+  bool in_doubt_ = false;       // See doubt_index().
+  bool index_has_gap_ = false;  // Whether a damaged header has stopped the index from being built.
+  Mutex loading_;
 };
 
 }  // namespace faultline

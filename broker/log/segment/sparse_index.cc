@@ -26,13 +26,33 @@ void SparseIndex::clear() {
 
 void SparseIndex::thin(std::uint64_t interval_bytes) {
   interval_bytes_ = interval_bytes;
+  entries_ = sample(UINT64_MAX, interval_bytes);
+}
+
+std::vector<SparseIndex::Entry> SparseIndex::sample(std::uint64_t end,
+                                                    std::uint64_t interval_bytes) const {
   std::vector<Entry> kept;
   for (const Entry& entry : entries_) {
+    if (entry.position >= end) break;
     if (kept.empty() || entry.position - kept.back().position >= interval_bytes)
       kept.push_back(entry);
   }
   kept.shrink_to_fit();
-  entries_ = std::move(kept);
+  return kept;
+}
+
+void SparseIndex::continue_after(std::int64_t max_timestamp, std::int64_t max_timestamp_offset) {
+  entries_ = std::vector<Entry>();
+  max_timestamp_ = max_timestamp;
+  max_timestamp_offset_ = max_timestamp_offset;
+}
+
+void SparseIndex::prepend(std::vector<Entry> entries) {
+  // The entries may come from a header whose timestamp is damaged, and must still be in order.
+  const std::int64_t newest = entries_.empty() ? max_timestamp_ : entries_.front().newest_before;
+  for (Entry& entry : entries) entry.newest_before = std::min(entry.newest_before, newest);
+  entries.insert(entries.end(), entries_.begin(), entries_.end());
+  entries_ = std::move(entries);
 }
 
 const SparseIndex::Entry* SparseIndex::at_or_before(std::int64_t offset) const {

@@ -2,11 +2,12 @@
 // position shortly before it.
 //
 // There is one entry per interval of log bytes, not per batch. A reader walks the batch headers
-// from the entry's position and verifies their base offsets. Both indexes are rebuilt when the
-// segment is opened, so a wrong index cannot survive a restart.
+// from the entry's position and verifies their base offsets. So a wrong entry makes a read fail,
+// and never returns another batch.
 //
 // Sealing a segment thins its indexes. Old data is read in long runs, so an initial walk of some
-// tens of KiB does not matter. A terabyte of log then costs megabytes of memory, not gigabytes.
+// tens of KiB does not matter. The entries that a summary holds (segment_summary.h) are in memory
+// only while the segment is read.
 #pragma once
 
 #include <cstddef>
@@ -22,6 +23,8 @@ class SparseIndex {
     std::int64_t offset = 0;                    // The base offset of a batch.
     std::uint64_t position = 0;                 // The position of the batch in the file.
     std::int64_t newest_before = no_timestamp;  // The newest timestamp of all earlier batches.
+
+    bool operator==(const Entry&) const = default;
   };
   static constexpr std::int64_t no_timestamp = -1;
 
@@ -33,6 +36,12 @@ class SparseIndex {
   void clear();
   /// Keeps about one entry for every `interval_bytes`.
   void thin(std::uint64_t interval_bytes);
+  /// Returns about one entry for every `interval_bytes` below the position `end`.
+  std::vector<Entry> sample(std::uint64_t end, std::uint64_t interval_bytes) const;
+  /// Frees all entries. Later batches follow batches that have this newest timestamp.
+  void continue_after(std::int64_t max_timestamp, std::int64_t max_timestamp_offset);
+  /// Adds the entries of the batches that continue_after() has left out.
+  void prepend(std::vector<Entry> entries);
 
   /// Returns the last entry at or before `offset`. If the result is nullptr, the caller starts at
   /// the beginning of the segment.

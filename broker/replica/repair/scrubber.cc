@@ -27,35 +27,40 @@ Scrubber::Scrubber(Env& env, Duration interval, std::function<Partitions()> part
 void Scrubber::run() {
   RandomStream random = env_.random.stream("scrubber");
   for (;;) {
-    // The pointers are weak, so that the pass does not keep a removed partition alive.
-    std::vector<std::weak_ptr<Partition>> pass;
+    std::vector<Range> pass;
     std::int64_t pieces = 1;
     for (const std::shared_ptr<Partition>& partition : partitions_()) {
       pieces += pieces_of(*partition);
-      pass.push_back(partition);
+      pass.push_back({partition});
     }
 
-    // Start at a random partition, because a broker may never run long enough to finish a pass.
-    if (!pass.empty())
+    // Start at a random segment, because a broker may never run long enough to finish a pass, and
+    // its start does not read the segments.
+    if (!pass.empty()) {
       std::ranges::rotate(pass,
                           pass.begin() + static_cast<std::ptrdiff_t>(random.below(pass.size())));
+      const std::vector<SegmentPtr>& segments =
+          pass.front().partition.lock()->log().segments().all();
+      pass.front().begin = segments[random.below(segments.size())]->base_offset;
+      pass.push_back({.partition = pass.front().partition, .end = pass.front().begin});
+    }
 
     const Duration pause = std::min(interval_ / pieces, longest_pause);
     if (!sleep_until(after(env_.clock.now(), pause))) return;
-    for (const std::weak_ptr<Partition>& partition : pass) {
-      if (!scrub(partition, pause)) return;
+    for (const Range& range : pass) {
+      if (!scrub(range, pause)) return;
     }
   }
 }
 
 /// Returns whether the scrubber should continue.
-bool Scrubber::scrub(const std::weak_ptr<Partition>& partition, Duration pause) {
+bool Scrubber::scrub(const Range& range, Duration pause) {
   // The lowest log end seen so far. A log that grows or is truncated must not delay the other logs
   // forever.
-  std::int64_t end = INT64_MAX;
-  for (std::int64_t offset = 0;;) {
+  std::int64_t end = range.end;
+  for (std::int64_t offset = range.begin;;) {
     {
-      const std::shared_ptr<Partition> kept = partition.lock();
+      const std::shared_ptr<Partition> kept = range.partition.lock();
       if (kept == nullptr) return true;
       end = std::min(end, kept->log().durable_end());
       if (offset >= end) return true;

@@ -28,7 +28,15 @@ class Scrubber {
   void run();
 
  private:
-  bool scrub(const std::weak_ptr<Partition>& partition, Duration pause);
+  /// A range of offsets. The pointer is weak, so that a pass does not keep a removed partition
+  /// alive.
+  struct Range {
+    std::weak_ptr<Partition> partition;
+    std::int64_t begin = 0;
+    std::int64_t end = INT64_MAX;
+  };
+
+  bool scrub(const Range& range, Duration pause);
 
   // These members never change.
   Env& env_;

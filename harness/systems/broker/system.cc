@@ -31,6 +31,7 @@ std::vector<std::string> server_files(const Scenario& scenario) {
     directories.push_back(admin.name + "-0-scratch-0-0/");
 
   const std::string segment = segment_file_name(0);
+  const std::string summary = summary_path_of(segment);
   const std::string draft =
       SegmentName{/*base_offset=*/0, /*next_offset=*/1, /*generation=*/1}.text() +
       std::string(draft_suffix);
@@ -41,7 +42,7 @@ std::vector<std::string> server_files(const Scenario& scenario) {
   for (const std::string& directory : directories) {
     for (const std::string_view file : std::initializer_list<std::string_view>{
              segment, "partition.metadata", checkpoint_file, epoch_file, damage_file, producer_file,
-             compaction_file, draft}) {
+             compaction_file, draft, summary}) {
       files.push_back(directory + std::string(file));
     }
   }

@@ -17,6 +17,7 @@ import failover
 import load
 import partitions
 import shares
+import start
 from clusters import Failed, Faultline, Kafka
 from confluent_kafka import libversion
 from measurements import table
@@ -103,7 +104,7 @@ def parse_options():
     parser = argparse.ArgumentParser(prog="./dev bench", description=__doc__)
     parser.add_argument(
         "name",
-        choices=["versus", "cluster", "coordinators", "costs", "partitions", "shares"],
+        choices=["versus", "cluster", "coordinators", "costs", "partitions", "shares", "start"],
         help="cluster: the measurements of `faultline_bench cluster` first",
     )
     parser.add_argument(
@@ -117,7 +118,7 @@ def parse_options():
     parser.add_argument("--alone", action="store_true", help="leave Apache Kafka out")
     parser.add_argument("--plain", action="store_true", help="costs: leave TLS, SASL and ACLs out")
     parser.add_argument(
-        "--dir", default=tempfile.gettempdir(), help="partitions: where the brokers keep their logs"
+        "--dir", default=tempfile.gettempdir(), help="partitions, start: where the brokers keep their logs"
     )
     parser.add_argument(
         "--kills",
@@ -128,10 +129,15 @@ def parse_options():
     parser.add_argument(
         "--records", type=int, default=100_000, help="shares: the records of one run (100000)"
     )
+    parser.add_argument(
+        "--gigabytes", type=float, default=10, help="start: the size of the log (10)"
+    )
     parser.add_argument("--json", action="store_true", help="print the measurements as JSON")
     options = parser.parse_args()
     if options.kills < 1:
         parser.error("--kills must be at least 1")
+    if options.gigabytes <= 0:
+        parser.error("--gigabytes must be above 0")
     return options
 
 
@@ -146,6 +152,7 @@ def main():
         "costs": costs.compare,
         "partitions": partitions.measure,
         "shares": shares.compare,
+        "start": start.compare,
     }
     measurements, notes = benchmarks.get(options.name, compare)(options)
     if options.json:

@@ -9,6 +9,7 @@
 #include <optional>
 #include <utility>
 
+#include "broker/log/summary/segment_summary.h"
 #include "broker/node/broker.h"
 #include "broker/replica/partition_directories.h"
 #include "harness/systems/broker/deployment.h"
@@ -111,7 +112,8 @@ class EventSources {
         continue;
       }
 
-      const bool of_segment = event.detail.find(".log") != std::string::npos;
+      const bool of_segment = event.detail.find(".log") != std::string::npos &&
+                              event.detail.find(summary_path_of(".log")) == std::string::npos;
       tell_({of_segment ? kind + ".segment" : kind, node,
              impact + (of_segment ? "the log of " + directory : event.detail),
              about::log_of(directory)});

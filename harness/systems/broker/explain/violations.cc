@@ -9,6 +9,7 @@
 #include <string>
 
 #include "broker/coordinator/trace_points.h"
+#include "broker/log/summary/segment_summary.h"
 #include "broker/log/trace_points.h"
 #include "broker/replica/partition_directories.h"
 #include "harness/faults/words.h"
@@ -336,6 +337,8 @@ void add_files(Violation& violation, std::span<const RunEvent> events) {
   for (const RunEvent& event : events) {
     if (event.role != RunEvent::Role::lost_file) continue;
     const std::string& path = event.subjects.front().name;
+    // A segment's summary or draft holds nothing that is not also elsewhere.
+    if (path.ends_with(summary_path_of(".log"))) continue;
     const std::string folder = path.substr(0, path.find('/'));
     const Subject owner =
         parse_partition_directory(folder) ? about::partition(folder) : about::quorum();

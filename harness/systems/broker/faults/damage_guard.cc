@@ -22,6 +22,18 @@ std::shared_ptr<Partition> running_replica(const BrokerHost& host,
   return found && !(*found)->being_cut() && !(*found)->log().fenced() ? *found : nullptr;
 }
 
+// The name alone does not tell, because the draft of a repaired segment has the same.
+bool is_summary_of_open_log(const BrokerHost& host, std::string_view path) {
+  Broker* const broker = host.broker();
+  if (!path.ends_with(draft_suffix) || broker == nullptr || !broker->config().has_broker_role())
+    return false;
+  const Partition* const replica = replica_in(*broker, parent_path(path));
+  return replica != nullptr &&
+         std::ranges::any_of(replica->log().segments().all(), [&](const SegmentPtr& segment) {
+           return summary_path_of(segment->path) == path;
+         });
+}
+
 }  // namespace
 
 bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::FaultKind kind) {
@@ -32,6 +44,7 @@ bool DamageGuard::allows(const BrokerHost& host, std::string_view path, sim::Fau
     if (parent_path(path).empty()) return false;
   }
 
+  if (is_summary_of_open_log(host, path)) return true;
   const std::string_view directory = parent_path(path);
   if (const std::optional<TopicPartition> partition = parse_partition_directory(directory)) {
     if (guards && !has_other_copy(host, *partition)) return false;

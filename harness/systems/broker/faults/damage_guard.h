@@ -9,6 +9,7 @@
 //   checkpoint and the node's extents file.
 // - The quorum's files may be damaged on observers, and on one of at least three voters. A node's
 //   `promises` file is never damaged together with another quorum file.
+// - The summaries of an open log may be damaged on every replica, and that excuses nothing.
 // - A node's identity may be damaged in one of its two copies.
 #pragma once
 

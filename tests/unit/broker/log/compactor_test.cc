@@ -73,7 +73,10 @@ struct CompactedLog : LogFixture {
   }
   std::uint64_t segment_file_bytes() {
     std::uint64_t bytes = 0;
-    for (const std::string& path : disk.paths())
+    std::vector<std::string> paths = disk.paths();
+    for (const SegmentPtr& segment : log->segments().all())
+      std::erase(paths, summary_path_of(segment->path));
+    for (const std::string& path : paths)
       bytes += path.find(".log") == path.npos ? 0 : disk.bytes_of(path).size();
     return bytes;
   }

@@ -239,7 +239,8 @@ TEST_CASE_METHOD(
   for (int i = 0; i < 5; ++i) REQUIRE(append_stable(make_batch()).has_value());
   in_fiber([&] { REQUIRE(log->write_checkpoint().has_value()); });
   crash();
-  SECTION("a header that is gone") {
+  SECTION("a header that is gone, and that no summary covers") {
+    REQUIRE(disk.remove(summary_path_of(first_segment), no_deadline).has_value());
     disk.bytes_of(first_segment)[16] = 0;
     CHECK(open(LogOpen::existing).error() == Errc::corrupt);
   }
@@ -304,8 +305,10 @@ TEST_CASE_METHOD(LogFixture,
   CHECK(log->log_start() == 2);
   CHECK(log->log_end() == 6);
   CHECK(disk.paths() ==
-        std::vector<std::string>{"t-0/00000000000000000002.log", "t-0/00000000000000000004.log",
-                                 "t-0/leader-epoch-checkpoint", "t-0/log-checkpoint"});
+        std::vector<std::string>{
+            "t-0/00000000000000000002.log", summary_path_of("t-0/00000000000000000002.log"),
+            "t-0/00000000000000000004.log", summary_path_of("t-0/00000000000000000004.log"),
+            "t-0/leader-epoch-checkpoint", "t-0/log-checkpoint"});
 }
 
 TEST_CASE_METHOD(LogFixture,

@@ -151,6 +151,7 @@ TEST_CASE_METHOD(RepairFixture,
   in_fiber([&] { REQUIRE(log->close().has_value()); });
   rot(4, 36);  // The batch now appears to have the greatest timestamp.
   crash();
+  REQUIRE(disk.remove(summary_path_of(first_segment), no_deadline).has_value());
   REQUIRE(open(LogOpen::existing).has_value());
   Result<std::optional<TimestampPosition>> newest = Error(Errc::internal);
   in_fiber([&] { newest = log->find_max_timestamp(6); });

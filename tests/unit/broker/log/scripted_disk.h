@@ -54,6 +54,7 @@ class ScriptedDisk : public Disk {
   std::optional<int> syncs_left;
   int syncs = 0;
   int reads = 0;
+  std::size_t bytes_read = 0;
   std::size_t largest_write_pieces = 0;
 
   ScriptedDisk() { syncs_pass.set(); }
@@ -159,6 +160,7 @@ class ScriptedDisk : public Disk {
       const std::size_t from = std::min<std::size_t>(offset, bytes.size());
       Slice found =
           Slice::copy_of(Bytes(bytes).subspan(from, std::min(count, bytes.size() - from)));
+      disk_.bytes_read += found.size();
       if (std::exchange(disk_.hold_next_read, false)) TRY(disk_.held_read_passes.wait());
       return found;
     }

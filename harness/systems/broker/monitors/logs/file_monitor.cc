@@ -28,9 +28,11 @@ Result<> list_leftover_segments(Disk& disk, const PartitionLog& log,
                                 std::vector<Leftover>& leftovers) {
   for (const DirectoryEntry& entry : TRY(disk.list(log.directory(), no_deadline))) {
     const std::string path = log.directory() + "/" + entry.name;
-    const bool is_unused = SegmentName::parse(entry.name) &&
-                           std::ranges::count(log.segments().all(), path, &Segment::path) == 0;
-    if (is_unused || entry.name.ends_with(draft_suffix))
+    const auto uses_it = [&](const SegmentPtr& segment) {
+      return path == segment->path || path == summary_path_of(segment->path);
+    };
+    const bool needs_user = SegmentName::parse(entry.name) || entry.name.ends_with(draft_suffix);
+    if (needs_user && std::ranges::none_of(log.segments().all(), uses_it))
       leftovers.push_back({"segment", "the file " + path});
   }
   return {};
