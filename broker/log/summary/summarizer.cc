@@ -47,8 +47,9 @@ Result<> PartitionLog::save_summaries(Closing closing) {
     if (!segments_.contains(segment) || !needs_summary(*segment)) continue;
     // A stop does not wait for the syncs, of which a log may need thousands.
     const Result<> saved = segment->save_summary(context_.disk, timeout(), closing == Closing::no);
-    // A bad sector in one file must not keep the later segments from their summaries.
     if (!saved && !content_is_lost(saved.error())) return saved;
+    // A bad sector cannot be overwritten, so the next attempt gets a new file.
+    if (!saved) TRY(segment->remove_summary(context_.eraser(timeout().deadline())));
     segments_.close_file(segment);
     segment->release_index();
   }

@@ -140,6 +140,25 @@ TEST_CASE_METHOD(SummarizedLog, "summary: a log without summaries gets them afte
   CHECK(start() <= 4 * bytes_per_segment + checkpoint_bytes);
 }
 
+TEST_CASE_METHOD(SummarizedLog, "summary: a failure to write one does not harm the log") {
+  for (int calls = 0; calls < 40; ++calls) {
+    CAPTURE(calls);
+    REQUIRE(open().has_value());
+    write(3);
+    int calls_left = calls;
+    disk.before_call = [&](DiskCall) {
+      return calls_left-- == 0 ? Error(Errc::io_error) : Result<>();
+    };
+    in_fiber([&] { static_cast<void>(log->write_checkpoint()); });
+    disk.before_call = {};
+    REQUIRE_FALSE(log->fenced());
+    stop();
+    const std::size_t bytes = start();
+    REQUIRE(bytes <= log->segment_count() * bytes_per_segment + checkpoint_bytes);
+    crash();
+  }
+}
+
 TEST_CASE_METHOD(SummarizedLog, "summary: whichever byte of it is damaged, it is written again") {
   fill_and_stop(12);
   const std::vector<std::uint8_t> good = disk.bytes_of(first_summary);
