@@ -118,7 +118,9 @@ def parse_options():
     parser.add_argument("--alone", action="store_true", help="leave Apache Kafka out")
     parser.add_argument("--plain", action="store_true", help="costs: leave TLS, SASL and ACLs out")
     parser.add_argument(
-        "--dir", default=tempfile.gettempdir(), help="partitions, start: where the brokers keep their logs"
+        "--dir",
+        default=tempfile.gettempdir(),
+        help="partitions, start: where the brokers keep their logs",
     )
     parser.add_argument(
         "--kills",

@@ -140,7 +140,7 @@ TEST_CASE_METHOD(SummarizedLog, "summary: a log without summaries gets them afte
   CHECK(start() <= 4 * bytes_per_segment + checkpoint_bytes);
 }
 
-TEST_CASE_METHOD(SummarizedLog, "summary: a failure to write one does not harm the log") {
+TEST_CASE_METHOD(SummarizedLog, "summary: a failure to write one does not affect the log") {
   for (int calls = 0; calls < 40; ++calls) {
     CAPTURE(calls);
     REQUIRE(open().has_value());
@@ -394,18 +394,18 @@ TEST_CASE("summary: a start from summaries equals a start that walks all batches
       for (std::uint64_t steps = random.below(30); steps > 0; --steps) node.change(random);
       node.end_process(random);
 
-      ChangingLog twin;
-      twin.clock = node.clock;
-      REQUIRE(twin.disk.create_directory("t-0", no_deadline).has_value());
+      ChangingLog walked;
+      walked.clock = node.clock;
+      REQUIRE(walked.disk.create_directory("t-0", no_deadline).has_value());
       for (const std::string& path : node.disk.paths()) {
-        if (!path.ends_with(".log.tmp")) twin.put(path, node.disk.bytes_of(path));
+        if (!path.ends_with(".log.tmp")) walked.put(path, node.disk.bytes_of(path));
       }
-      const std::size_t walked_bytes = twin.start();
+      const std::size_t walked_bytes = walked.start();
       starts_that_skip += node.start() < walked_bytes ? 1 : 0;
       ++starts;
-      require_same_state(node, twin);
+      require_same_state(node, walked);
       const std::int64_t offset = random.between(node.log->log_start(), node.log->log_end());
-      REQUIRE(node.offsets_from(offset) == twin.offsets_from(offset));
+      REQUIRE(node.offsets_from(offset) == walked.offsets_from(offset));
     }
   }
   CHECK(starts_that_skip > starts / 3);
