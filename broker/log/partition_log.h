@@ -395,7 +395,7 @@ class PartitionLog {
   Result<> note_page_cache(bool used);
 
   // summarizer.cc
-  void plan_summaries(std::int64_t end);
+  std::int64_t plan_summaries(std::int64_t end);
   bool needs_summary(const Segment& segment) const;
   void start_summarizer();
   Result<> save_summaries(Closing closing);

@@ -30,9 +30,10 @@ Result<> PartitionLog::save_files(Closing closing, std::int64_t log_start) {
   // Skip this step while the log is being truncated below the durable end, or while the producer
   // state is incomplete.
   if (promised_max_ >= durable_end_ && !reading_back_producers_) {
-    plan_summaries(durable_end_);
+    const std::int64_t end_min = plan_summaries(durable_end_);
     TRY(checkpoints_.save(ProducerCheckpoint{durable_end_, producers_.entries_at(durable_end_),
-                                             producers_.transactions().ended_below(durable_end_)}));
+                                             producers_.transactions().ended_below(durable_end_)},
+                          end_min));
   }
 
   const bool closed = closing == Closing::yes;  // A closing log has synced all of its data.

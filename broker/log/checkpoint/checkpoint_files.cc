@@ -25,10 +25,10 @@ Result<> CheckpointFiles::save(const EpochCache& epochs) {
   return {};
 }
 
-Result<> CheckpointFiles::save(ProducerCheckpoint producers) {
+Result<> CheckpointFiles::save(ProducerCheckpoint producers, std::int64_t end_min) {
   const std::optional<ProducerCheckpoint>& saved = contents_.producers;
   const bool same = saved && producers.entries == saved->entries && producers.ended == saved->ended;
-  if (same && saved->end_offset <= producers.end_offset) return {};
+  if (same && end_min <= saved->end_offset && saved->end_offset <= producers.end_offset) return {};
   TRY(replace(producer_file, producers.encode(), [this] { contents_.producers.reset(); }));
   contents_.producers = std::move(producers);
   return {};

@@ -54,7 +54,8 @@ class CheckpointFiles {
   // Requires: lock() is held. Suspends. Errors: as the disk.
   Result<> save(const LogCheckpoint& log);
   Result<> save(const EpochCache& epochs);
-  Result<> save(ProducerCheckpoint producers);
+  /// An equal state counts as changed if it was saved at an offset below `end_min`.
+  Result<> save(ProducerCheckpoint producers, std::int64_t end_min = 0);
   /// Writes even if nothing has changed. Without ranges, removes the file.
   Result<> save(const UnrepairedRanges& ranges) {
     if (ranges.empty()) return remove_note(unrepaired_file);

@@ -211,6 +211,7 @@ std::optional<LogDamage> LogSegments::take_damage(std::int64_t log_start) {
         break;
       }
 
+      if (offset < log_start) segment->demand_walk();
       const Segment::Run run = segment->run_of(offset);
       suspects.erase(suspects.begin(), suspects.lower_bound(run.next_offset));
       if (run.next_offset <= log_start) continue;

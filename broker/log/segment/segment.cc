@@ -268,8 +268,12 @@ Result<Segment::Newest> Segment::newest_batch(Disk& disk, DiskTimeout timeout, s
     return Newest{index.max_timestamp(), index.max_timestamp_offset()};
 
   const IndexUse use = TRY(use_index(disk, timeout));
+  // No replica can repair the deleted batches below `from`, so few of them may be read.
+  const SparseIndex::Entry* entry = index.at_or_before(from);
+  const std::uint64_t position = entry == nullptr ? 0 : entry->position;
+  const std::int64_t expected = entry == nullptr ? base_offset : entry->offset;
   Newest newest;
-  TRY(walk(disk, timeout, 0, base_offset, [&](std::uint64_t, const BatchHeader& header) {
+  TRY(walk(disk, timeout, position, expected, [&](std::uint64_t, const BatchHeader& header) {
     if (header.next_offset() > to) return false;
     if (header.next_offset() > from && header.newest_record_ms() > newest.timestamp)
       newest = {header.newest_record_ms(), header.base_offset};
@@ -309,7 +313,7 @@ Result<> Segment::index_again(Disk& disk, DiskTimeout timeout) {
   take_contents(fresh.summary());
   index = std::move(fresh.index);
   unloaded_bytes_ = 0;
-  in_doubt_ = index_has_gap_ = false;
+  in_doubt_ = needs_walk_ = index_has_gap_ = false;
   durable_ = planned_ = {};
   return {};
 }

@@ -157,6 +157,12 @@ class Segment {
   void plan_summary(std::int64_t end);
   /// Returns whether the planned summary covers more than the saved one, and may be written.
   bool needs_summary(std::int64_t recovery_point) const;
+  /// Returns how far the saved producer state must reach for the planned summary to be believed.
+  std::int64_t planned_producers_end() const { return planned_.producers_end; }
+  /// Notes damage below the log start. Only a start that walks the segment can replace that, so the
+  /// segment must lose its summary.
+  void demand_walk() { in_doubt_ = needs_walk_ = true; }
+  bool must_lose_summary() const { return needs_walk_ && summary_reach_ > 0; }
   /// Writes the planned summary. Requires: no durable batch changes meanwhile. Errors: as the disk.
   Result<> save_summary(Disk& disk, DiskTimeout timeout, bool syncs);
   /// Removes the summary if it may cover batches from `from` on. Call this before they change. Does
@@ -233,6 +239,7 @@ class Segment {
   std::uint64_t unloaded_bytes_ = 0;  // The index in memory has no entries below this position.
   std::uint32_t index_users_ = 0;
   bool in_doubt_ = false;       // See doubt_index().
+  bool needs_walk_ = false;     // See demand_walk().
   bool index_has_gap_ = false;  // Whether a damaged header has stopped the index from being built.
   Mutex loading_;
 };

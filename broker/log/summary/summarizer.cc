@@ -12,8 +12,14 @@
 
 namespace faultline {
 
-void PartitionLog::plan_summaries(std::int64_t end) {
-  for (const SegmentPtr& segment : segments_.all()) segment->plan_summary(end);
+// Returns how far the saved producer state must reach for these summaries.
+std::int64_t PartitionLog::plan_summaries(std::int64_t end) {
+  std::int64_t producers_end = 0;
+  for (const SegmentPtr& segment : segments_.all()) {
+    segment->plan_summary(end);
+    producers_end = std::max(producers_end, segment->planned_producers_end());
+  }
+  return producers_end;
 }
 
 bool PartitionLog::needs_summary(const Segment& segment) const {
@@ -26,7 +32,7 @@ void PartitionLog::start_summarizer() {
   summaries_due_ = false;
   for (const SegmentPtr& segment : segments_.all()) {
     segment->release_index();
-    summaries_due_ = summaries_due_ || needs_summary(*segment);
+    summaries_due_ = summaries_due_ || needs_summary(*segment) || segment->must_lose_summary();
   }
   if (!summaries_due_ || summarizer_runs_ || closed_) return;
   summarizer_runs_ = true;
@@ -40,11 +46,14 @@ void PartitionLog::start_summarizer() {
 Result<> PartitionLog::save_summaries(Closing closing) {
   // The list is copied, because it may change while this fiber waits.
   for (const SegmentPtr& segment : std::vector(segments_.all())) {
-    if (!needs_summary(*segment)) continue;
+    if (!needs_summary(*segment) && !segment->must_lose_summary()) continue;
     // The lock keeps out all work that changes durable batches.
     const Mutex::Guard unchanged = TRY(segments_.lock());
     if (closing == Closing::no) TRY(check_open());
-    if (!segments_.contains(segment) || !needs_summary(*segment)) continue;
+    if (!segments_.contains(segment)) continue;
+    if (segment->must_lose_summary())
+      TRY(segment->remove_summary(context_.eraser(timeout().deadline())));
+    if (!needs_summary(*segment)) continue;
     // A stop does not wait for the syncs, of which a log may need thousands.
     const Result<> saved = segment->save_summary(context_.disk, timeout(), closing == Closing::no);
     if (!saved && !content_is_lost(saved.error())) return saved;

@@ -34,14 +34,14 @@ void Scrubber::run() {
       pass.push_back({partition});
     }
 
-    // Start at a random segment, because a broker may never run long enough to finish a pass, and
+    // Start at a random offset, because a broker may never run long enough to finish a pass, and
     // its start does not read the segments.
     if (!pass.empty()) {
       std::ranges::rotate(pass,
                           pass.begin() + static_cast<std::ptrdiff_t>(random.below(pass.size())));
-      const std::vector<SegmentPtr>& segments =
-          pass.front().partition.lock()->log().segments().all();
-      pass.front().begin = segments[random.below(segments.size())]->base_offset;
+      const std::shared_ptr<Partition> first = pass.front().partition.lock();
+      const std::int64_t start = first->log().log_start();
+      pass.front().begin = random.between(start, std::max(start, first->log().durable_end()));
       pass.push_back({.partition = pass.front().partition, .end = pass.front().begin});
     }
 

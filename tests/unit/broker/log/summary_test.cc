@@ -226,6 +226,43 @@ TEST_CASE_METHOD(SummarizedLog,
   CHECK(offsets_from(0).size() == 12);
 }
 
+TEST_CASE_METHOD(SummarizedLog,
+                 "summary: a damaged header among deleted records stops no search for the newest") {
+  REQUIRE(open().has_value());
+  write(1, 9000);
+  write(11);
+  must([&] { return log->delete_records_before(9, 12); });
+  stop();
+  disk.bytes_of(first_segment)[batch_bytes + 7] ^= 4;
+  start();
+  must([&]() -> Result<> {
+    CHECK(TRY(log->find_max_timestamp(12, 0)).has_value());
+    return {};
+  });
+}
+
+TEST_CASE_METHOD(SummarizedLog, "summary: it is removed if deleted records hide the live ones") {
+  REQUIRE(open().has_value());
+  write(12);
+  must([&] { return log->delete_records_before(6, 12); });
+  stop();
+  disk.bytes_of(first_segment)[5 * batch_bytes + 7] ^= 4;
+  start();
+  REQUIRE(read(6).error() == Errc::corrupt);
+  REQUIRE(log->take_damage().has_value());
+  stop();
+  CHECK_FALSE(disk.exists(first_summary));
+}
+
+TEST_CASE_METHOD(SummarizedLog, "summary: it is believed after its producers have expired") {
+  REQUIRE(open().has_value());
+  checkpoint();
+  write(12);
+  log->expire_producers(0s);
+  stop();
+  CHECK(start() <= 2 * bytes_per_segment + checkpoint_bytes);
+}
+
 TEST_CASE_METHOD(SummarizedLog, "summary: a damaged timestamp in it does not outlive the repair") {
   fill_and_stop(12);
   const std::vector<std::uint8_t> good = disk.bytes_of(first_segment);
