@@ -23,6 +23,7 @@ enum class EventKind : std::uint8_t {
   callback,          // The target is the slot of the callback.
   datagram_arrives,  // The target is a node.
   tcp_timer,         // The target is connection * 2 + the side that has the timer.
+  jobs,              // A job of the target node may have ended.
 };
 
 struct Event {

@@ -53,7 +53,7 @@ Node::Node(Kernel& kernel, FiberStackPool& stacks, Ring<Node*>& ready, Internet&
       trace_(kernel, host.id),
       buggify_(kernel, host.id, host.node_name),
       secrets_(kernel.random.child("secrets").stream(host.node_name)),
-      jobs_(clock_, kernel.random.child("jobs").stream(host.node_name)),
+      jobs_(kernel, host.id, buggify_, kernel.random.child("jobs").stream(host.node_name)),
       schedule_(kernel.random.child("schedule").stream(host.node_name)) {
   if (kernel.options.random_schedule) set_schedule(&schedule_);
 }
@@ -89,6 +89,7 @@ void Node::end(State state) {
   paused_ = false;
   host_.severed = true;
   drop_all();
+  jobs_.resume();
   arm();
 }
 
@@ -156,12 +157,14 @@ void Node::on_turn() {
 
 void Node::pause() {
   paused_ = true;
+  jobs_.pause();
   kernel_.record(id(), TraceKind::pause);
 }
 
 void Node::resume() {
   paused_ = false;
   kernel_.record(id(), TraceKind::resume);
+  jobs_.resume();
   arm();
   if (has_ready()) on_ready();
 }
@@ -170,6 +173,7 @@ void Node::set_slowness(std::uint32_t factor) {
   ENSURE(factor > 0);
   slowness_ = factor;
   disk_.set_slowness(factor);
+  jobs_.set_slowness(factor);
 }
 
 void Node::on_earlier_timer(Time at) {

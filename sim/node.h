@@ -114,6 +114,7 @@ class Node final : public Tasks {
   SimClock& clock() { return clock_; }
   SimDisk& disk() { return disk_; }
   NodeSecrets& secrets() { return secrets_; }
+  SimJobs& jobs() { return jobs_; }
 
  private:
   void on_ready() override;

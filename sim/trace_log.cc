@@ -45,6 +45,8 @@ std::string arguments_of(const TraceRecord& record) {
     case TraceKind::disk_failed: return numbered("file", record.a) + numbered("error", record.b);
     case TraceKind::power_loss: return numbered("file", record.a) + numbered("pages", record.b);
     case TraceKind::fault: return " " + std::string(to_string(static_cast<FaultKind>(record.a)));
+    case TraceKind::job_begin: return numbered("job", record.a) + numbered("expected_ns", record.b);
+    case TraceKind::job_end: return numbered("job", record.a);
     default: return "";
   }
 }
@@ -57,8 +59,8 @@ std::string_view to_string(TraceKind kind) {
       "timers",     "listen",     "connect",   "established",   "connect_failed", "accept",
       "write",      "read",       "deliver",   "end_of_stream", "reset",          "disk_open",
       "disk_read",  "disk_write", "disk_sync", "disk_truncate", "disk_names",     "disk_failed",
-      "power_loss", "fault",      "point"};
-  static_assert(std::size(names) == static_cast<std::size_t>(TraceKind::point) + 1);
+      "power_loss", "fault",      "point",     "job_begin",     "job_end"};
+  static_assert(std::size(names) == static_cast<std::size_t>(TraceKind::job_end) + 1);
   return names[static_cast<std::size_t>(kind)];
 }
 

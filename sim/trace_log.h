@@ -51,6 +51,8 @@ enum class TraceKind : std::uint8_t {
   power_loss,
   fault,
   point,
+  job_begin,
+  job_end,
 };
 
 /// Returns the lower-case name of `kind`, as in the enum.

@@ -68,6 +68,7 @@ void World::State::dispatch(const Event& event) {
     case EventKind::timers: return nodes[event.target]->on_timers(event.generation);
     case EventKind::turn: return nodes[event.target]->on_turn();
     case EventKind::disk: return nodes[event.target]->disk().on_done(event.generation);
+    case EventKind::jobs: return nodes[event.target]->jobs().on_due();
     case EventKind::callback: return run_callback(event.target);
   }
 }

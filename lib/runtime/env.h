@@ -34,7 +34,8 @@ class Buggify {
   virtual bool fires_as_fault(std::string_view location) { return fires(location); }
 };
 
-/// Provides the random bytes and files that security code needs. Neither function suspends.
+/// Provides the random bytes and files that security code needs. Neither function suspends,
+/// and a job may call fill().
 class Secrets {
  public:
   static constexpr std::size_t file_bytes_max = 4 << 20;

@@ -43,9 +43,11 @@ class Fiber {
   std::uint64_t id() const { return id_; }
   bool cancelled() const { return cancelled_; }
   Tasks& tasks() const { return *tasks_; }
-  /// Returns how long the fiber has run between the previous call and its last suspension. Reads no
-  /// clock. The result is always 0 in a world in which code takes no time.
+  /// Returns how long the fiber and its jobs have run between the previous call and its last
+  /// suspension. Reads no clock. In a world in which code takes no time, only jobs count.
   Duration take_run_time() { return std::exchange(run_time_, {}); }
+  /// Called by Jobs::run().
+  void add_run_time(Duration time) { run_time_ += time; }
 
   /// Returns the fiber that is running on this thread, or nullptr outside of fibers.
   static Fiber* current() { return current_; }

@@ -2,11 +2,12 @@
 // has a pool of threads for them. The simulator runs a job at once and then waits for a seeded
 // time, so its runs meet every order in which jobs can end.
 //
-// A job owns its inputs, because it goes on after its caller has been cancelled. It touches no
-// state of the node, no part of the Env, and no known bug or probe, and it never suspends.
+// A job owns its inputs, or borrows what no other fiber touches. Of the Env it may use only
+// Clock::now() and Secrets::fill(). It never suspends, and keeps nothing in its thread.
+//
+// Other fibers run during a job, so a caller checks again what it has read before.
 #pragma once
 
-#include <memory>
 #include <optional>
 #include <type_traits>
 #include <utility>
@@ -22,24 +23,25 @@ class Job {
   virtual void run() = 0;
 };
 
+/// Handing a job over and back costs about a quarter of this in processor time.
+inline constexpr Duration job_time_min = 50us;
+
 class Jobs {
  public:
   virtual ~Jobs() = default;
-  /// Suspends until `job` has run, and gives it back. `expected` is the caller's estimate of its
-  /// processor time.
-  /// Errors: cancelled.
-  virtual Result<std::unique_ptr<Job>> run(std::unique_ptr<Job> job, Duration expected) = 0;
+  /// Returns whether work that takes about `expected` should be a job. The simulator also says so
+  /// for some short work, because its workloads are small.
+  virtual bool is_worthwhile(Duration expected) { return expected >= job_time_min; }
+  /// Suspends until `job` has run, and adds its processor time to the calling fiber's run time.
+  /// `expected` is the caller's estimate of that time. A caller that is cancelled still waits for a
+  /// job that has begun. So its permits and its memory are held for as long as the job uses them.
+  /// Errors: cancelled, whether the job has run or not.
+  virtual Result<> run(Job& job, Duration expected) = 0;
 };
 
-/// Handing a job over and back costs more processor time than a job below this would save.
-inline constexpr Duration job_time_min = 50us;
-
-/// Returns `work()`, which is a Result. Suspends unless `expected` is below job_time_min.
-/// Errors: cancelled; those of `work()`.
+/// Runs `work()`, which returns a Result, as a job. Suspends. Errors: cancelled; those of `work()`.
 template <class Work>
 std::invoke_result_t<Work&> run_job(Jobs& jobs, Duration expected, Work work) {
-  if (expected < job_time_min) return work();
-
   struct WorkJob final : Job {
     explicit WorkJob(Work given) : function(std::move(given)) {}
     void run() override { outcome.emplace(function()); }
@@ -47,8 +49,15 @@ std::invoke_result_t<Work&> run_job(Jobs& jobs, Duration expected, Work work) {
     Work function;
     std::optional<std::invoke_result_t<Work&>> outcome;
   };
-  const auto done = TRY(jobs.run(std::make_unique<WorkJob>(std::move(work)), expected));
-  return *std::move(static_cast<WorkJob&>(*done).outcome);
+  WorkJob job(std::move(work));
+  TRY(jobs.run(job, expected));
+  return *std::move(job.outcome);
+}
+
+/// Like run_job(), but calls `work()` on this thread if a job is not worthwhile.
+template <class Work>
+std::invoke_result_t<Work&> run_job_if_long(Jobs& jobs, Duration expected, Work work) {
+  return jobs.is_worthwhile(expected) ? run_job(jobs, expected, std::move(work)) : work();
 }
 
 }  // namespace faultline

@@ -1,28 +1,43 @@
-// RealJobs runs pure jobs on a pool of threads, which start on demand.
+// RealJobs runs pure jobs on threads, which start on demand.
+//
+// A job cannot be interrupted, so long jobs have threads of their own. When all threads are busy,
+// short jobs go first, but a job that has waited long enough is overtaken no more.
 #pragma once
 
 #include <cstddef>
-#include <memory>
-#include <utility>
+#include <map>
 
 #include "runtime/asio/file_lane.h"
 #include "runtime/jobs.h"
+#include "runtime/sync.h"
 
 namespace faultline {
 
 class RealJobs final : public Jobs {
  public:
-  RealJobs(Completions& completions, std::size_t threads) : lane_(completions, threads) {}
+  RealJobs(Completions& completions, std::size_t threads)
+      : short_jobs_(completions, threads), long_jobs_(completions, threads) {}
 
-  Result<std::unique_ptr<Job>> run(std::unique_ptr<Job> job, Duration /*expected*/) override {
-    return perform(lane_, no_deadline, [owned = std::move(job)]() mutable {
-      owned->run();
-      return Result<std::unique_ptr<Job>>(std::move(owned));
-    });
-  }
+  Result<> run(Job& job, Duration expected) override;
 
  private:
-  FileLane lane_;
+  class Pool {
+   public:
+    Pool(Completions& completions, std::size_t threads);
+    Result<> run(Job& job, Duration expected);
+
+   private:
+    Result<> take_slot(Duration expected);
+    void release_slot();
+
+    FileLane lane_;
+    // Only the reactor's thread uses these members.
+    std::size_t free_slots_;               // How many more jobs the lane may hold.
+    std::multimap<Time, Event*> waiting_;  // The first gets the next free slot.
+  };
+
+  Pool short_jobs_;
+  Pool long_jobs_;
 };
 
 }  // namespace faultline

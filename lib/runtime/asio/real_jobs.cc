@@ -1,0 +1,82 @@
+#include "runtime/asio/real_jobs.h"
+
+#include <algorithm>
+#include <ctime>
+#include <memory>
+#include <utility>
+
+#include "runtime/asio/real_clock.h"
+
+namespace faultline {
+namespace {
+
+constexpr Duration long_job_time = 20ms;
+// A thread finds its next job in the lane, and so does not wait for the reactor.
+constexpr std::size_t job_slots_per_thread = 2;
+// Shorter jobs may overtake a job for this many times its expected duration.
+constexpr std::int64_t job_overtaking_factor = 16;
+
+Duration thread_processor_time() {
+  timespec time{};
+  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
+  return std::chrono::seconds(time.tv_sec) + Duration(time.tv_nsec);
+}
+
+}  // namespace
+
+RealJobs::Pool::Pool(Completions& completions, std::size_t threads)
+    : lane_(completions, std::max<std::size_t>(threads, 1)),
+      free_slots_(job_slots_per_thread * std::max<std::size_t>(threads, 1)) {}
+
+Result<> RealJobs::Pool::take_slot(Duration expected) {
+  if (free_slots_ > 0) {
+    --free_slots_;
+    return {};
+  }
+  Event granted;
+  const auto entry =
+      waiting_.emplace(after(machine_now(), expected * job_overtaking_factor), &granted);
+  Result<> waited = granted.wait();
+  // A slot may be granted at the moment of the cancellation.
+  if (granted.is_set()) return {};
+  waiting_.erase(entry);
+  return waited;
+}
+
+void RealJobs::Pool::release_slot() {
+  if (waiting_.empty()) {
+    ++free_slots_;
+    return;
+  }
+  waiting_.begin()->second->set();
+  waiting_.erase(waiting_.begin());
+}
+
+Result<> RealJobs::Pool::run(Job& job, Duration expected) {
+  Fiber& fiber = *Fiber::current();
+  if (fiber.cancelled()) return Error(Errc::cancelled);
+  TRY(take_slot(expected));
+
+  const auto timed = [&job] {
+    const Duration before = thread_processor_time();
+    job.run();
+    return thread_processor_time() - before;
+  };
+  auto task = std::make_unique<detail::WorkTask<decltype(timed)>>(timed);
+  auto& submitted = *task;
+  submitted.waiter = &fiber;
+  const detail::TaskWaiter waiter{&submitted};
+  lane_.submit(std::move(task));
+  while (!submitted.done) park_uncancellable();
+
+  release_slot();
+  fiber.add_run_time(submitted.take());
+  if (fiber.cancelled()) return Error(Errc::cancelled);
+  return {};
+}
+
+Result<> RealJobs::run(Job& job, Duration expected) {
+  return (expected < long_job_time ? short_jobs_ : long_jobs_).run(job, expected);
+}
+
+}  // namespace faultline
