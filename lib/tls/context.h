@@ -35,9 +35,9 @@ struct NextStart {
 
 class Context {
  public:
-  /// Reads the files listed in `settings`, which takes a few milliseconds. The clock, tasks, trace
-  /// and secrets of `env` must outlive the context and its streams. Errors: invalid_argument; the
-  /// message identifies the file or key and the problem.
+  /// Reads the files listed in `settings`, which takes a few milliseconds. The clock, tasks, trace,
+  /// jobs and secrets of `env` must outlive the context and its streams. Errors: invalid_argument;
+  /// the message identifies the file or key and the problem.
   static Result<std::unique_ptr<Context>> open(const Env& env, Role role, const Settings& settings);
 
   /// Wraps `stream` in the server side of TLS, and returns the wrapper, which `stream` now owns.

@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include "base/names/printable.h"
+#include "runtime/jobs.h"
 #include "tls/fitness.h"
 #include "tls/material.h"
 #include "tls/names.h"
@@ -118,16 +119,22 @@ Result<> TlsStream::exchange(Time deadline, const Charge& charge) {
   // A flight that arrives in pieces is charged once.
   for (bool is_new_flight = true;;) {
     if (charge && is_new_flight) TRY(charge(std::max(estimate, flight_cost_min)));
-    maybe_yield_before(estimate);
 
+    // The job borrows the session and the wire's buffers. No other fiber uses them before the
+    // handshake has ended, and all earlier output has been sent.
+    ENSURE(!wire_->is_sending());
     std::string refusal;
-    const Time begin = clock_.now();
-    const bool is_done = advance(session_, refusal);
+    Duration took{};
+    const bool is_done = TRY(run_job(jobs_, flight_cost_min, [&]() -> Result<bool> {
+      const Time begin = clock_.now();
+      const bool has_finished = advance(session_, refusal);
+      took = clock_.now() - begin;
+      material_->library->leave_thread();
+      return has_finished;
+    }));
     // A server updates its moving average of the cost of one flight.
     if (!server_)
-      estimate += (std::min(clock_.now() - begin, step_cost_max) -
-                   (is_new_flight ? estimate : Duration{})) /
-                  8;
+      estimate += (std::min(took, step_cost_max) - (is_new_flight ? estimate : Duration{})) / 8;
     is_new_flight = wire_->output_bytes() > 0;
 
     const Result<> sent = wire_->send(deadline);

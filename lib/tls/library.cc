@@ -106,6 +106,8 @@ Library::~Library() {
   OSSL_LIB_CTX_free(context_);
 }
 
+void Library::leave_thread() const { OPENSSL_thread_stop_ex(context_); }
+
 std::string take_error_reason() {
   const char* const reason = ERR_reason_error_string(ERR_peek_error());
   ERR_clear_error();

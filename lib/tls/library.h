@@ -37,6 +37,9 @@ class Library {
   Library& operator=(const Library&) = delete;
 
   ossl_lib_ctx_st* get() const { return context_; }
+  /// Frees the random generators that OpenSSL keeps for this library in the calling thread. A job
+  /// calls this last: its thread may outlive the library, and would free them when it ends.
+  void leave_thread() const;
 
  private:
   ossl_lib_ctx_st* context_ = nullptr;

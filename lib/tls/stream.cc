@@ -33,6 +33,7 @@ TlsStream::TlsStream(const Env& env, std::shared_ptr<const Material> material,
                      std::unique_ptr<Stream> inner, std::optional<std::string> server)
     : clock_(env.clock),
       trace_(env.trace),
+      jobs_(env.jobs),
       material_(std::move(material)),
       wire_(std::make_shared<Wire>(env.tasks, std::move(inner))),
       server_(std::move(server)) {}

@@ -72,6 +72,7 @@ class TlsStream final : public Stream {
   // These members never change.
   Clock& clock_;
   Trace& trace_;
+  Jobs& jobs_;
   const std::shared_ptr<const Material> material_;
   /// The fiber that sends the rest of a write shares ownership of the wire.
   const std::shared_ptr<Wire> wire_;

@@ -76,7 +76,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   sim::World world({.seed = 1});
   const sim::NodeId node =
       world.add_node("server", {}, [&](Env& env) { serve(env, {data, size}); });
-  world.run_for(1s);
+  world.run_for(1h);
   ENSURE(!world.is_running(node));
   return 0;
 }
