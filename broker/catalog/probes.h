@@ -30,6 +30,10 @@ inline constexpr Probe epoch_unknown_to_follower{
     "epoch_unknown_to_follower", "the leader responds with an epoch that the follower's log lacks"};
 inline constexpr Probe duplicate_recognised{"duplicate_recognised",
                                             "a leader recognises a retried batch"};
+inline constexpr Probe batch_checked_in_job{"batch_checked_in_job",
+                                            "a leader hands the check of a batch to a job"};
+inline constexpr Probe check_overtakes{
+    "check_overtakes", "a request's batches are checked before an earlier request has appended"};
 inline constexpr Probe batch_deferred{"batch_deferred",
                                       "a batch has to wait for an earlier one of its producer"};
 inline constexpr Probe follower_cannot_write{
@@ -197,6 +201,8 @@ inline constexpr std::array of_broker{&isr_grows,
                                       &fetch_answer_late,
                                       &epoch_unknown_to_follower,
                                       &duplicate_recognised,
+                                      &batch_checked_in_job,
+                                      &check_overtakes,
                                       &batch_deferred,
                                       &follower_cannot_write,
                                       &leader_begins,

@@ -13,6 +13,7 @@
 #include "broker/security/sasl/scram.h"
 #include "broker/security/sasl/text.h"
 #include "broker/security/web/read_url.h"
+#include "runtime/jobs.h"
 
 namespace faultline::client {
 namespace {
@@ -26,18 +27,28 @@ ClientError login_failed(std::string why) {
 
 ClientResult<> log_in_by_scram(const Env& env, const ClientSecurity& security,
                                const SendToken& send) {
-  const auto salted = [&](std::string_view salt, std::int32_t iterations) {
-    if (security.salted.salt != salt || security.salted.iterations != iterations)
-      security.salted = {
-          std::string(salt), iterations,
-          salt_password(security.mechanism, security.password.reveal(), salt, iterations)};
-    return security.salted.bytes;
+  Result<> derived;
+  const auto salted = [&](std::string_view salt, std::int32_t iterations) -> std::string {
+    if (security.salted.salt == salt && security.salted.iterations == iterations)
+      return security.salted.bytes;
+    constexpr Duration time_per_iteration = 500ns;
+    Result<std::string> bytes =
+        run_job(env.jobs, time_per_iteration * iterations, [&]() -> Result<std::string> {
+          return salt_password(security.mechanism, security.password.reveal(), salt, iterations);
+        });
+    if (!bytes) {
+      derived = bytes.error();
+      return {};
+    }
+    security.salted = {std::string(salt), iterations, *bytes};
+    return *std::move(bytes);
   };
 
   std::array<std::uint8_t, sasl::nonce_bytes> random{};
   env.secrets.fill(random);
   sasl::ScramClient scram(security.mechanism, security.user, sasl::printable_nonce(random));
   const Result<std::string> proof = scram.final_message(TRY(send(scram.first_message())), salted);
+  TRY(derived);
   if (!proof) return login_failed(proof.error().detail);
   if (const Result<> signed_by_broker = scram.check_signature(TRY(send(*proof))); !signed_by_broker)
     return login_failed(signed_by_broker.error().detail);

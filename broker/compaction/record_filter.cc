@@ -8,26 +8,23 @@ namespace faultline::compaction {
 
 RecordFilter::RecordFilter(const RecordFilterConfig& config,
                            const replication::ProducerStates& producers)
-    : config_(config),
-      transactions_(producers.transactions()),
-      keys_(config.map),
-      mapped_end_(config.clean_end) {
+    : config_(config), keys_(config.map), mapped_end_(config.clean_end) {
   if (bug(bugs::compaction_forgets_producer)) return;  // Known bug: no producer counts as live.
   for (const auto& [id, entry] : producers.entries())
     live_.emplace_hint(live_.end(), id, LastBatches());
 }
 
-bool RecordFilter::is_aborted(const BatchView& batch) const {
-  return batch.is_transactional() &&
-         transactions_.aborted_at(batch.producer_id(), batch.last_offset()) != nullptr;
+FoundBatch look_up(const BatchView& batch, const replication::TransactionIndex& transactions) {
+  return {batch, batch.is_transactional() &&
+                     transactions.aborted_at(batch.producer_id(), batch.last_offset()) != nullptr};
 }
 
 // Returns whether the batch is the last one before the last stable offset. Committed data also
 // counts as last if only its marker follows. This is because many clients commit the offset after
 // their last record, rather than the offset after the marker.
+// Requires: the batch is not aborted data.
 bool RecordFilter::is_last(const BatchView& batch) const {
-  const bool is_committed_data =
-      batch.is_transactional() && !batch.is_control() && !is_aborted(batch);
+  const bool is_committed_data = batch.is_transactional() && !batch.is_control();
   return batch.next_offset() == config_.stable_end ||
          (is_committed_data && batch.next_offset() + 1 == config_.stable_end);
 }
@@ -35,8 +32,7 @@ bool RecordFilter::is_last(const BatchView& batch) const {
 // The size limit is tripled because records can grow. If an earlier pass changed the batch's base
 // timestamp, a record of seven bytes may have grown by up to nine bytes.
 Result<protocol::RecordIterator> RecordFilter::records_of(const BatchView& batch) const {
-  return protocol::RecordIterator::open(batch, 3 * protocol::decompressed_bytes_max_default,
-                                        config_.pause);
+  return protocol::RecordIterator::open(batch, 3 * protocol::decompressed_bytes_max_default);
 }
 
 // --- the first reading ---
@@ -54,18 +50,17 @@ void RecordFilter::note_producer(const BatchView& batch) {
   }
 }
 
-Result<bool> RecordFilter::note(const BatchView& batch) {
+Result<bool> RecordFilter::note(const FoundBatch& found) {
+  const BatchView& batch = found.batch;
   note_producer(batch);
   if (batch.next_offset() <= mapped_end_) return true;
 
-  bool counts = !is_aborted(batch);
+  bool counts = !found.is_aborted;
   // Known bug: an aborted record causes the last committed record of its key to be removed.
   if (bug(bugs::aborted_record_supersedes)) counts = true;
   if (!batch.is_control() && counts) {
     protocol::RecordIterator records = TRY(records_of(batch));
-    std::int32_t count = 0;
     for (protocol::RawRecord record; TRY(records.next(record));) {
-      if (++count % protocol::records_per_slice == 0) config_.pause();
       const std::int64_t offset = records.offset_of(record);
       if (offset < mapped_end_ || !record.key || keys_.put(*record.key, offset)) continue;
       mapped_end_ = offset;
@@ -114,13 +109,14 @@ BatchView RecordFilter::without_records(const BatchView& batch, bool purged) con
                 purged || batch.is_purged());
 }
 
-Result<BatchView> RecordFilter::apply(const BatchView& batch, const Moment& moment) {
+Result<BatchView> RecordFilter::apply(const FoundBatch& found, const Moment& moment) {
+  const BatchView& batch = found.batch;
   if (batch.base_offset() >= mapped_end_ || is_filler(batch)) return batch;
   if (batch.is_control()) return filter_marker(batch, moment);
   Result<BatchView> kept = batch;
-  if (!is_aborted(batch)) {
+  if (!found.is_aborted) {
     kept = filter_records(batch, moment);
-  } else if (!is_last(batch)) {
+  } else if (batch.next_offset() != config_.stable_end) {
     kept = without_records(batch, false);
   }
   if (kept && kept->is_transactional()) needs_marker_.insert(batch.producer_id());
@@ -140,7 +136,7 @@ Result<BatchView> RecordFilter::filter_marker(const BatchView& batch, const Mome
       needed ? std::nullopt : std::optional(keep_until(batch, moment));
   if (horizon_ms == delete_horizon_of(batch)) return batch;
   const protocol::RecordIterator records = TRY(records_of(batch));
-  return thinned(batch, records, {.keeps = {true}, .delete_horizon_ms = horizon_ms}, config_.pause);
+  return thinned(batch, records, {.keeps = {true}, .delete_horizon_ms = horizon_ms});
 }
 
 Result<BatchView> RecordFilter::filter_records(const BatchView& batch, const Moment& moment) {
@@ -159,7 +155,6 @@ Result<BatchView> RecordFilter::filter_records(const BatchView& batch, const Mom
     thinning.keeps.push_back(is_newest && (record.value || !purges));
     if (config_.on_removed && record.key && !thinning.keeps.back())
       config_.on_removed(offset, newest);
-    if (thinning.keeps.size() % protocol::records_per_slice == 0) config_.pause();
   }
 
   if (tombstones > 0 && purges) {
@@ -172,7 +167,7 @@ Result<BatchView> RecordFilter::filter_records(const BatchView& batch, const Mom
   const std::int32_t kept = values + (purges ? 0 : tombstones);
   if (kept == 0) return without_records(batch, thinning.purged);
   if (kept == batch.count() && thinning.delete_horizon_ms == delete_horizon_of(batch)) return batch;
-  return thinned(batch, all, thinning, config_.pause);
+  return thinned(batch, all, thinning);
 }
 
 }  // namespace faultline::compaction

@@ -35,7 +35,6 @@ struct RecordFilterConfig {
   std::int64_t stable_end = INT64_MAX;  // The last stable offset when the pass began.
   std::int64_t delete_retention_ms = 0;
   KeyMapConfig map{};
-  Pause pause = no_pause;
   /// If set, it is called for each record that is removed because of its key. `newest` is the last
   /// offset of that key. For a purged tombstone, that is the record's own offset.
   std::function<void(std::int64_t offset, std::int64_t newest)> on_removed{};
@@ -47,15 +46,24 @@ struct Moment {
   bool may_purge = true;
 };
 
+/// A batch, with what the log knows about it.
+struct FoundBatch {
+  BatchView batch;
+  bool is_aborted = false;
+};
+
+/// Requires: the batch lies below the log's last stable offset.
+FoundBatch look_up(const BatchView& batch, const replication::TransactionIndex& transactions);
+
+/// Refers to no state of the log, so that a job can use it.
 class RecordFilter {
  public:
-  /// `producers` are the log's producer states, and outlive this. All batches passed in lie below
-  /// the log's last stable offset.
+  /// `producers` are the log's producer states.
   RecordFilter(const RecordFilterConfig& config, const replication::ProducerStates& producers);
 
   /// Adds the batch's keys to the map. Returns false if the map is full.
   /// Errors: as RecordIterator.
-  Result<bool> note(const BatchView& batch);
+  Result<bool> note(const FoundBatch& found);
   /// Returns the offset below which keys are mapped, which is the next pass's clean end. It may lie
   /// inside a batch.
   std::int64_t mapped_end() const { return mapped_end_; }
@@ -63,7 +71,7 @@ class RecordFilter {
 
   /// Returns the batch's replacement: the batch itself, a thinned batch or a filler. Errors: as
   /// RecordIterator and compress().
-  Result<BatchView> apply(const BatchView& batch, const Moment& moment);
+  Result<BatchView> apply(const FoundBatch& found, const Moment& moment);
   /// Returns the latest delete horizon of the mapped batches that were kept, ignoring the log's
   /// last batch; -1 if no batch has a horizon.
   std::int64_t last_horizon_ms() const { return last_horizon_ms_; }
@@ -81,7 +89,6 @@ class RecordFilter {
   void note_producer(const BatchView& batch);
   bool holds_producer_state(const BatchView& batch) const;
   bool is_last(const BatchView& batch) const;
-  bool is_aborted(const BatchView& batch) const;
   Result<protocol::RecordIterator> records_of(const BatchView& batch) const;
   std::optional<std::int64_t> own_horizon(const BatchView& batch) const;
   bool is_purge_due(const BatchView& batch, const Moment& moment) const;
@@ -92,7 +99,6 @@ class RecordFilter {
 
   // These members never change.
   const RecordFilterConfig config_;
-  const replication::TransactionIndex& transactions_;
   // note() fills these members.
   KeyMap keys_;
   std::map<replication::ProducerId, LastBatches> live_;

@@ -132,18 +132,16 @@ BatchView emptied(const BatchView& batch, bool purged) {
 }
 
 Result<BatchView> thinned(const BatchView& batch, protocol::RecordIterator records,
-                          const Thinning& thinning, Pause pause) {
+                          const Thinning& thinning) {
   Contents contents{
       .attributes = with_compaction_flags(batch.attributes(),
                                           thinning.delete_horizon_ms.has_value(), thinning.purged),
       .max_timestamp = INT64_MIN};
   codec::Encoder out(batch.size());
-  out.set_pause(pause);
 
   protocol::RawRecord record;
   for (const bool keep : thinning.keeps) {
     TRY(records.next(record));
-    out.end_element();
     if (!keep) continue;
 
     const std::int64_t timestamp = records.timestamp_of(record);
@@ -159,7 +157,7 @@ Result<BatchView> thinned(const BatchView& batch, protocol::RecordIterator recor
 
   ENSURE(contents.count > 0);
   Slice stored = concatenate(std::move(out).finish());
-  if (batch.codec() != protocol::Codec::none) stored = TRY(compress(batch.codec(), stored, pause));
+  if (batch.codec() != protocol::Codec::none) stored = TRY(compress(batch.codec(), stored));
   return assemble(batch.bytes(), contents, stored);
 }
 

@@ -10,7 +10,6 @@
 #include <optional>
 #include <vector>
 
-#include "base/pause.h"
 #include "base/result.h"
 #include "broker/protocol/record.h"
 #include "broker/protocol/record_batch.h"
@@ -48,6 +47,6 @@ struct Thinning {
 /// Returns the batch with only some of its `records`, compressed as before.
 /// Requires: at least one record is kept. Errors: as compress(); malformed.
 Result<BatchView> thinned(const BatchView& batch, protocol::RecordIterator records,
-                          const Thinning& thinning, Pause pause);
+                          const Thinning& thinning);
 
 }  // namespace faultline::compaction

@@ -1,7 +1,6 @@
 #include "broker/protocol/compression.h"
 
 #include <lz4frame.h>
-#include <snappy-sinksource.h>
 #include <snappy.h>
 #include <zlib.h>
 #include <zstd.h>
@@ -18,10 +17,6 @@
 namespace faultline::protocol {
 namespace {
 
-// A compression library consumes and produces at most this many bytes between two calls of `pause`.
-constexpr std::size_t input_slice_bytes = 64 << 10;
-constexpr std::size_t output_slice_bytes = 256 << 10;
-
 /// An output buffer that grows up to a limit.
 class Output {
  public:
@@ -31,7 +26,6 @@ class Output {
 
   std::uint8_t* at() { return buffer_.data() + used_; }
   std::size_t room() const { return buffer_.size() - used_; }
-  std::size_t slice() const { return std::min(room(), output_slice_bytes); }
   void advance(std::size_t count) { used_ += count; }
 
   /// Makes room for at least one more byte. Returns false if the limit is reached.
@@ -72,19 +66,12 @@ Error library_failure(std::string_view library, std::string_view what) {
   return Error(Errc::internal, std::string(library) + ": " + std::string(what));
 }
 
-/// Removes and returns the first piece of `bytes`. One piece is compressed between two pauses.
-Bytes take_piece(Bytes& bytes, std::size_t piece_bytes) {
-  const Bytes piece = bytes.first(std::min(bytes.size(), piece_bytes));
-  bytes = bytes.subspan(piece.size());
-  return piece;
-}
-
 // ---- gzip ----
 
 constexpr int gzip_window_bits = 15 + 16;  // Adding 16 asks zlib for the gzip wrapper.
 constexpr int gzip_memory_level = 8;       // This is zlib's default.
 
-Result<Slice> gzip_compress(Bytes bytes, Pause pause) {
+Result<Slice> gzip_compress(Bytes bytes) {
   z_stream stream{};
   if (deflateInit2(&stream, Z_DEFAULT_COMPRESSION, Z_DEFLATED, gzip_window_bits, gzip_memory_level,
                    Z_DEFAULT_STRATEGY) != Z_OK) {
@@ -96,17 +83,13 @@ Result<Slice> gzip_compress(Bytes bytes, Pause pause) {
   Buffer out(deflateBound(&stream, static_cast<uLong>(bytes.size())));
   stream.next_out = out.data();
   stream.avail_out = static_cast<uInt>(out.size());
-  for (; !bytes.empty(); pause()) {
-    const Bytes piece = take_piece(bytes, 16 << 10);
-    stream.next_in = const_cast<Bytef*>(piece.data());
-    stream.avail_in = static_cast<uInt>(piece.size());
-    if (deflate(&stream, Z_NO_FLUSH) != Z_OK) return library_failure("zlib", "deflate");
-  }
+  stream.next_in = const_cast<Bytef*>(bytes.data());
+  stream.avail_in = static_cast<uInt>(bytes.size());
   if (deflate(&stream, Z_FINISH) != Z_STREAM_END) return library_failure("zlib", "deflate");
   return std::move(out).freeze(stream.total_out);
 }
 
-Result<Slice> gzip_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
+Result<Slice> gzip_decompress(Bytes bytes, std::size_t bytes_max) {
   if (bytes.empty()) return Error(Errc::malformed, "gzip: empty");
   z_stream stream{};
   if (inflateInit2(&stream, gzip_window_bits) != Z_OK)
@@ -114,11 +97,11 @@ Result<Slice> gzip_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
   const std::unique_ptr<z_stream, decltype(&inflateEnd)> guard(&stream, inflateEnd);
 
   Output out(bytes.size() * expected_ratio, bytes_max);
-  for (;; pause()) {
-    const std::size_t offered = std::min(bytes.size(), input_slice_bytes);
+  for (;;) {
+    const std::size_t offered = std::min<std::size_t>(bytes.size(), UINT_MAX);
     stream.next_in = const_cast<Bytef*>(bytes.data());
     stream.avail_in = static_cast<uInt>(offered);
-    const std::size_t room = out.slice();
+    const std::size_t room = std::min<std::size_t>(out.room(), UINT_MAX);
     // This spare byte detects further output once the limit is reached.
     std::uint8_t overflow_byte = 0;
     stream.next_out = room == 0 ? &overflow_byte : out.at();
@@ -150,7 +133,7 @@ constexpr std::size_t snappy_java_header_bytes = 16;
 constexpr std::size_t snappy_java_block_bytes = 32 * 1024;
 constexpr std::int32_t snappy_java_version = 1;
 
-Result<Slice> snappy_compress(Bytes bytes, Pause pause) {
+Result<Slice> snappy_compress(Bytes bytes) {
   const std::size_t blocks = (bytes.size() + snappy_java_block_bytes - 1) / snappy_java_block_bytes;
   Buffer out(snappy_java_header_bytes +
              blocks * (4 + snappy::MaxCompressedLength(snappy_java_block_bytes)));
@@ -167,31 +150,12 @@ Result<Slice> snappy_compress(Bytes bytes, Pause pause) {
                         &length);
     store_be(out.data() + used, static_cast<std::int32_t>(length));
     used += 4 + length;
-    pause();
   }
   return std::move(out).freeze(used);
 }
 
-/// Gives snappy its input in slices.
-class SlicedSource final : public snappy::Source {
- public:
-  SlicedSource(Bytes bytes, Pause pause) : rest_(as_text(bytes)), pause_(pause) {}
-
-  std::size_t Available() const override { return rest_.size(); }
-  const char* Peek(std::size_t* count) override {
-    *count = std::min(rest_.size(), input_slice_bytes);
-    pause_();
-    return rest_.data();
-  }
-  void Skip(std::size_t count) override { rest_.remove_prefix(count); }
-
- private:
-  std::string_view rest_;
-  const Pause pause_;
-};
-
 /// Decompresses one unframed block and appends the result to `out`.
-Result<> snappy_block(Bytes block, Output& out, std::size_t bytes_max, Pause pause) {
+Result<> snappy_block(Bytes block, Output& out, std::size_t bytes_max) {
   const auto* data = reinterpret_cast<const char*>(block.data());
   std::size_t length = 0;
   if (!snappy::GetUncompressedLength(data, block.size(), &length))
@@ -199,20 +163,19 @@ Result<> snappy_block(Bytes block, Output& out, std::size_t bytes_max, Pause pau
   // Validate the block before trusting its length. The check costs less than allocating a gigabyte
   // of zeros.
   if (length > bytes_max) return too_large(bytes_max);
-  if (SlicedSource source(block, pause); !snappy::IsValidCompressed(&source))
+  if (!snappy::IsValidCompressedBuffer(data, block.size()))
     return Error(Errc::malformed, "snappy: bad block");
   if (!out.reserve(length)) return too_large(bytes_max);
-  if (SlicedSource source(block, pause);
-      !snappy::RawUncompress(&source, reinterpret_cast<char*>(out.at())))
+  if (!snappy::RawUncompress(data, block.size(), reinterpret_cast<char*>(out.at())))
     return Error(Errc::malformed, "snappy: bad block");
   out.advance(length);
   return {};
 }
 
-Result<Slice> snappy_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
+Result<Slice> snappy_decompress(Bytes bytes, std::size_t bytes_max) {
   Output out(std::min(bytes.size() * expected_ratio, bytes_max), bytes_max);
   if (!as_text(bytes).starts_with(snappy_java_magic)) {
-    TRY(snappy_block(bytes, out, bytes_max, pause));
+    TRY(snappy_block(bytes, out, bytes_max));
     return std::move(out).finish();
   }
 
@@ -223,7 +186,7 @@ Result<Slice> snappy_decompress(Bytes bytes, std::size_t bytes_max, Pause pause)
     const auto length = load_be<std::uint32_t>(bytes.data());
     bytes = bytes.subspan(4);
     if (length > bytes.size()) return Error(Errc::malformed, "snappy: cut block");
-    TRY(snappy_block(bytes.first(length), out, bytes_max, pause));
+    TRY(snappy_block(bytes.first(length), out, bytes_max));
     bytes = bytes.subspan(length);
   }
   return std::move(out).finish();
@@ -231,36 +194,19 @@ Result<Slice> snappy_decompress(Bytes bytes, std::size_t bytes_max, Pause pause)
 
 // ---- lz4 ----
 
-Result<Slice> lz4_compress(Bytes bytes, Pause pause) {
+Result<Slice> lz4_compress(Bytes bytes) {
   LZ4F_preferences_t preferences{};
   preferences.frameInfo.blockSizeID = LZ4F_max64KB;
   preferences.frameInfo.blockMode = LZ4F_blockIndependent;  // Java clients refuse linked blocks.
-  LZ4F_cctx* raw = nullptr;
-  if (LZ4F_isError(LZ4F_createCompressionContext(&raw, LZ4F_VERSION)) != 0)
-    return library_failure("lz4", "no context");
-  const std::unique_ptr<LZ4F_cctx, decltype(&LZ4F_freeCompressionContext)> context(
-      raw, LZ4F_freeCompressionContext);
-  preferences.autoFlush = 1;  // Each piece becomes a block, so that the library buffers no input.
 
   Buffer out(LZ4F_compressFrameBound(bytes.size(), &preferences));
-  std::size_t used = 0;
-  const auto wrote = [&](std::size_t length) -> Result<> {
-    if (LZ4F_isError(length) != 0) return library_failure("lz4", LZ4F_getErrorName(length));
-    used += length;
-    return {};
-  };
-
-  TRY(wrote(LZ4F_compressBegin(raw, out.data(), out.size(), &preferences)));
-  for (; !bytes.empty(); pause()) {
-    const Bytes piece = take_piece(bytes, 64 << 10);
-    TRY(wrote(LZ4F_compressUpdate(raw, out.data() + used, out.size() - used, piece.data(),
-                                  piece.size(), nullptr)));
-  }
-  TRY(wrote(LZ4F_compressEnd(raw, out.data() + used, out.size() - used, nullptr)));
+  const std::size_t used =
+      LZ4F_compressFrame(out.data(), out.size(), bytes.data(), bytes.size(), &preferences);
+  if (LZ4F_isError(used) != 0) return library_failure("lz4", LZ4F_getErrorName(used));
   return std::move(out).freeze(used);
 }
 
-Result<Slice> lz4_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
+Result<Slice> lz4_decompress(Bytes bytes, std::size_t bytes_max) {
   LZ4F_dctx* raw = nullptr;
   if (LZ4F_isError(LZ4F_createDecompressionContext(&raw, LZ4F_VERSION)) != 0)
     return library_failure("lz4", "no context");
@@ -268,11 +214,11 @@ Result<Slice> lz4_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
       raw, LZ4F_freeDecompressionContext);
 
   Output out(bytes.size() * expected_ratio, bytes_max);
-  for (;; pause()) {
+  for (;;) {
     std::uint8_t overflow_byte = 0;
     const bool full = out.room() == 0;
-    std::size_t produced = full ? 1 : out.slice();
-    std::size_t consumed = std::min(bytes.size(), input_slice_bytes);
+    std::size_t produced = full ? 1 : out.room();
+    std::size_t consumed = bytes.size();
     const std::size_t hint = LZ4F_decompress(context.get(), full ? &overflow_byte : out.at(),
                                              &produced, bytes.data(), &consumed, nullptr);
     if (LZ4F_isError(hint) != 0)
@@ -293,25 +239,15 @@ Result<Slice> lz4_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
 
 // ---- zstd ----
 
-Result<Slice> zstd_compress(Bytes bytes, Pause pause) {
+Result<Slice> zstd_compress(Bytes bytes) {
   Buffer out(ZSTD_compressBound(bytes.size()));
-  const std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(),
-                                                                     ZSTD_freeCCtx);
-  if (context == nullptr) return library_failure("zstd", "no context");
-  ZSTD_CCtx_setPledgedSrcSize(context.get(), bytes.size());
-
-  ZSTD_outBuffer output{out.data(), out.size(), 0};
-  for (;; pause()) {
-    const Bytes piece = take_piece(bytes, ZSTD_BLOCKSIZE_MAX);
-    ZSTD_inBuffer input{piece.data(), piece.size(), 0};
-    const std::size_t left = ZSTD_compressStream2(context.get(), &output, &input,
-                                                  bytes.empty() ? ZSTD_e_end : ZSTD_e_flush);
-    if (left != 0) return library_failure("zstd", ZSTD_getErrorName(left));
-    if (bytes.empty()) return std::move(out).freeze(output.pos);
-  }
+  const std::size_t used =
+      ZSTD_compress(out.data(), out.size(), bytes.data(), bytes.size(), ZSTD_CLEVEL_DEFAULT);
+  if (ZSTD_isError(used) != 0) return library_failure("zstd", ZSTD_getErrorName(used));
+  return std::move(out).freeze(used);
 }
 
-Result<Slice> zstd_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
+Result<Slice> zstd_decompress(Bytes bytes, std::size_t bytes_max) {
   const std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(ZSTD_createDCtx(),
                                                                      ZSTD_freeDCtx);
   if (context == nullptr) return library_failure("zstd", "no context");
@@ -325,12 +261,11 @@ Result<Slice> zstd_decompress(Bytes bytes, std::size_t bytes_max, Pause pause) {
 
   Output out(bytes.size() * expected_ratio, bytes_max);
   ZSTD_inBuffer input{bytes.data(), bytes.size(), 0};
-  for (;; pause()) {
+  for (;;) {
     std::uint8_t overflow_byte = 0;
     const bool full = out.room() == 0;
-    ZSTD_outBuffer output{full ? &overflow_byte : out.at(), full ? 1 : out.slice(), 0};
+    ZSTD_outBuffer output{full ? &overflow_byte : out.at(), full ? 1 : out.room(), 0};
     const std::size_t consumed_before = input.pos;
-    input.size = std::min(bytes.size(), input.pos + input_slice_bytes);
     const std::size_t hint = ZSTD_decompressStream(context.get(), &output, &input);
     if (ZSTD_isError(hint) != 0)
       return Error(Errc::malformed, std::string("zstd: ") + ZSTD_getErrorName(hint));
@@ -358,26 +293,26 @@ std::string_view to_string(Codec codec) {
   return "?";
 }
 
-Result<Slice> compress(Codec codec, Bytes bytes, Pause pause) {
+Result<Slice> compress(Codec codec, Bytes bytes) {
   switch (codec) {
     case Codec::none: return Slice::copy_of(bytes);
-    case Codec::gzip: return gzip_compress(bytes, pause);
-    case Codec::snappy: return snappy_compress(bytes, pause);
-    case Codec::lz4: return lz4_compress(bytes, pause);
-    case Codec::zstd: return zstd_compress(bytes, pause);
+    case Codec::gzip: return gzip_compress(bytes);
+    case Codec::snappy: return snappy_compress(bytes);
+    case Codec::lz4: return lz4_compress(bytes);
+    case Codec::zstd: return zstd_compress(bytes);
   }
   return Error(Errc::unsupported, "codec " + std::to_string(static_cast<int>(codec)));
 }
 
-Result<Slice> decompress(Codec codec, Bytes bytes, std::size_t bytes_max, Pause pause) {
+Result<Slice> decompress(Codec codec, Bytes bytes, std::size_t bytes_max) {
   switch (codec) {
     case Codec::none:
       if (bytes.size() > bytes_max) return too_large(bytes_max);
       return Slice::copy_of(bytes);
-    case Codec::gzip: return gzip_decompress(bytes, bytes_max, pause);
-    case Codec::snappy: return snappy_decompress(bytes, bytes_max, pause);
-    case Codec::lz4: return lz4_decompress(bytes, bytes_max, pause);
-    case Codec::zstd: return zstd_decompress(bytes, bytes_max, pause);
+    case Codec::gzip: return gzip_decompress(bytes, bytes_max);
+    case Codec::snappy: return snappy_decompress(bytes, bytes_max);
+    case Codec::lz4: return lz4_decompress(bytes, bytes_max);
+    case Codec::zstd: return zstd_decompress(bytes, bytes_max);
   }
   return Error(Errc::unsupported, "codec " + std::to_string(static_cast<int>(codec)));
 }

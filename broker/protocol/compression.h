@@ -13,7 +13,6 @@
 #include <string_view>
 
 #include "base/bytes.h"
-#include "base/pause.h"
 #include "base/result.h"
 #include "base/slice.h"
 
@@ -28,12 +27,12 @@ std::string_view to_string(Codec codec);
 /// Compresses `bytes` at the codec's default level. The same bytes always give the same result.
 ///
 /// Errors: unsupported for an unknown codec; internal if the library fails.
-Result<Slice> compress(Codec codec, Bytes bytes, Pause pause = no_pause);
+Result<Slice> compress(Codec codec, Bytes bytes);
 
 /// Returns the decompressed bytes. With Codec::none, returns a copy.
 ///
 /// Errors: malformed; too_large if the result has more than `bytes_max` bytes; unsupported for an
 /// unknown codec.
-Result<Slice> decompress(Codec codec, Bytes bytes, std::size_t bytes_max, Pause pause = no_pause);
+Result<Slice> decompress(Codec codec, Bytes bytes, std::size_t bytes_max);
 
 }  // namespace faultline::protocol

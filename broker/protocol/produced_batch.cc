@@ -46,9 +46,8 @@ Result<> check_header(const BatchView& batch, const ProduceRules& rules) {
   return {};
 }
 
-Result<> check_headers(RawRecord& record, Pause pause) {
+Result<> check_headers(RawRecord& record) {
   for (std::int32_t i = 0; i < record.header_count; ++i) {
-    if ((i + 1) % records_per_slice == 0) pause();
     RawHeader header;
     if (!parse_record_header<java_varint_bytes_max>(record.headers, header))
       return invalid("record header");
@@ -80,7 +79,6 @@ Result<ProducedBatch> check_records(const BatchView& batch, Bytes records,
 
   for (std::int32_t i = 0; i < count; ++i) {
     const std::size_t bytes_before = records.size();
-    if ((i + 1) % records_per_slice == 0) rules.pause();
     if (!parse_record<java_varint_bytes_max>(records, record))
       return invalid("record " + std::to_string(i) + " is cut or malformed");
     if (bytes_before - records.size() > record_bytes_max)
@@ -88,7 +86,7 @@ Result<ProducedBatch> check_records(const BatchView& batch, Bytes records,
     if (record.offset_delta != i)
       return invalid("record " + std::to_string(i) + " has offset delta " +
                      std::to_string(record.offset_delta));
-    if (record.header_count > 0) TRY(check_headers(record, rules.pause));
+    if (record.header_count > 0) TRY(check_headers(record));
 
     const std::int64_t timestamp = wrapping_sum(base_timestamp, record.timestamp_delta);
     max_timestamp = std::max(max_timestamp, timestamp);
@@ -108,13 +106,13 @@ Result<ProducedBatch> check_records(const BatchView& batch, Bytes records,
 }
 
 /// Returns `batch` compressed with the topic's codec. `plain` holds the batch's decompressed
-/// records. Makes one pass over `plain`, with pauses.
+/// records.
 Result<BatchView> recompress(const BatchView& batch, const Slice& plain,
                              const ProduceRules& rules) {
   const Codec wanted = rules.stored_as.value_or(batch.codec());
   if (wanted == batch.codec()) return batch;
   Slice stored = plain;
-  if (wanted != Codec::none) stored = TRY(compress(wanted, plain, rules.pause));
+  if (wanted != Codec::none) stored = TRY(compress(wanted, plain));
   if (batch_header_bytes + stored.size() > rules.batch_bytes_max) {
     return Error(Errc::too_large,
                  "with the topic's compression.type the batch exceeds max.message.bytes");
@@ -139,8 +137,7 @@ Result<ProducedBatch> check_produced(const Slice& records, const ProduceRules& r
   TRY(check_header(batch, rules));
   Slice plain = batch.records();
   if (batch.codec() != Codec::none)
-    plain =
-        TRY(decompress_produced(batch.codec(), plain, rules.decompressed_bytes_max, rules.pause));
+    plain = TRY(decompress_produced(batch.codec(), plain, rules.decompressed_bytes_max));
   ProducedBatch produced = TRY(check_records(batch, plain, rules));
   produced.batch = TRY(recompress(batch, plain, rules));
   return produced;

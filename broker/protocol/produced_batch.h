@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <optional>
 
-#include "base/pause.h"
 #include "base/result.h"
 #include "base/slice.h"
 #include "broker/protocol/error_code.h"
@@ -32,7 +31,8 @@ struct ProduceRules {
   std::int64_t timestamp_max = INT64_MAX;
   bool zstd_allowed = true;  // Produce allows zstd from version 7.
   std::size_t decompressed_bytes_max = decompressed_bytes_max_default;
-  Pause pause = no_pause;
+
+  bool operator==(const ProduceRules&) const = default;
 };
 
 struct ProducedBatch {

@@ -61,14 +61,9 @@ Result<> check_lz4_frame(Bytes bytes) {
   return {};
 }
 
-Result<Slice> decompress_checked_zstd(Bytes bytes, std::size_t bytes_max, Pause pause) {
-  // With the size known, one call is faster than a stream, which copies through a window. But the
-  // call cannot pause.
-  constexpr std::size_t at_once_bytes_max = 1 << 20;
-  const std::size_t size = TRY(check_zstd_frames(bytes, bytes_max, pause));
-  if (size == 0 || size > at_once_bytes_max || bytes.size() > at_once_bytes_max)
-    return decompress(Codec::zstd, bytes, bytes_max, pause);
-
+Result<Slice> decompress_checked_zstd(Bytes bytes, std::size_t bytes_max) {
+  // With the size known, one call is faster than a stream, which copies through a window.
+  const std::size_t size = TRY(check_zstd_frames(bytes, bytes_max));
   Buffer plain(size);
   const std::size_t written = ZSTD_decompress(plain.data(), size, bytes.data(), bytes.size());
   if (ZSTD_isError(written) != 0)
@@ -78,11 +73,11 @@ Result<Slice> decompress_checked_zstd(Bytes bytes, std::size_t bytes_max, Pause 
 
 }  // namespace
 
-Result<Slice> decompress_produced(Codec codec, Bytes bytes, std::size_t bytes_max, Pause pause) {
-  if (codec == Codec::zstd) return decompress_checked_zstd(bytes, bytes_max, pause);
+Result<Slice> decompress_produced(Codec codec, Bytes bytes, std::size_t bytes_max) {
+  if (codec == Codec::zstd) return decompress_checked_zstd(bytes, bytes_max);
   if (codec == Codec::gzip) TRY(check_gzip_members(bytes));
   if (codec == Codec::lz4) TRY(check_lz4_frame(bytes));
-  return decompress(codec, bytes, bytes_max, pause);
+  return decompress(codec, bytes, bytes_max);
 }
 
 }  // namespace faultline::protocol

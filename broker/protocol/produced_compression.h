@@ -12,6 +12,6 @@
 namespace faultline::protocol {
 
 /// Like decompress(), which stored batches go through. Errors: also malformed for such frames.
-Result<Slice> decompress_produced(Codec codec, Bytes bytes, std::size_t bytes_max, Pause pause);
+Result<Slice> decompress_produced(Codec codec, Bytes bytes, std::size_t bytes_max);
 
 }  // namespace faultline::protocol

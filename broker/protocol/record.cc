@@ -22,10 +22,10 @@ bool read_raw_header(Bytes& bytes, RawHeader& header) {
 }
 
 Result<RecordIterator> RecordIterator::open(const BatchView& batch,
-                                            std::size_t decompressed_bytes_max, Pause pause) {
+                                            std::size_t decompressed_bytes_max) {
   if (batch.codec() == Codec::none) return RecordIterator(batch, batch.records());
-  return RecordIterator(
-      batch, TRY(decompress(batch.codec(), batch.records(), decompressed_bytes_max, pause)));
+  return RecordIterator(batch,
+                        TRY(decompress(batch.codec(), batch.records(), decompressed_bytes_max)));
 }
 
 Result<bool> RecordIterator::next(RawRecord& record) {

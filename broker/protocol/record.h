@@ -8,7 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "base/pause.h"
 #include "base/result.h"
 #include "base/slice.h"
 #include "broker/protocol/record_batch.h"
@@ -18,9 +17,6 @@ namespace faultline::protocol {
 /// The default limit on the decompressed size of a batch. Producers limit a batch to about one
 /// mebibyte before they compress it.
 inline constexpr std::size_t decompressed_bytes_max_default = std::size_t{64} << 20;
-
-/// How many records, or headers, are read between two pauses.
-inline constexpr std::int32_t records_per_slice = 256;
 
 /// The minimum size of a record: seven fields of one byte each.
 inline constexpr std::size_t record_bytes_min = 7;
@@ -66,8 +62,7 @@ class RecordIterator {
   ///
   /// Errors: as decompress().
   static Result<RecordIterator> open(
-      const BatchView& batch, std::size_t decompressed_bytes_max = decompressed_bytes_max_default,
-      Pause pause = no_pause);
+      const BatchView& batch, std::size_t decompressed_bytes_max = decompressed_bytes_max_default);
 
   /// Reads the next record into `record`, reusing its memory. Returns false at the end of the
   /// batch.

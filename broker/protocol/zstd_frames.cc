@@ -64,8 +64,7 @@ Result<ZstdHeader> take_zstd_header(Bytes& bytes) {
 
 class ZstdChecker {
  public:
-  ZstdChecker(Bytes bytes, std::size_t bytes_max, Pause pause)
-      : rest_(bytes), bytes_max_(bytes_max), pause_(pause) {}
+  ZstdChecker(Bytes bytes, std::size_t bytes_max) : rest_(bytes), bytes_max_(bytes_max) {}
 
   Result<std::size_t> check() {
     while (!rest_.empty()) {
@@ -95,7 +94,7 @@ class ZstdChecker {
     const std::uint64_t block_bytes_max = std::min(header.window_bytes, zstd_block_bytes_max);
     ZstdLiterals literals;
     ZstdSequences sequences(header.window_bytes);
-    for (bool is_last = false; !is_last; pause_()) {
+    for (bool is_last = false; !is_last;) {
       const std::uint64_t word = TRY(take_zstd_number(rest_, 3));
       is_last = (word & 1) != 0;
       const std::uint64_t size = TRY(check_block(word >> 1 & 3, word >> 3, literals, sequences));
@@ -131,14 +130,13 @@ class ZstdChecker {
 
   Bytes rest_;
   const std::size_t bytes_max_;
-  const Pause pause_;
   std::size_t total_ = 0;
 };
 
 }  // namespace
 
-Result<std::size_t> check_zstd_frames(Bytes bytes, std::size_t bytes_max, Pause pause) {
-  return ZstdChecker(bytes, bytes_max, pause).check();
+Result<std::size_t> check_zstd_frames(Bytes bytes, std::size_t bytes_max) {
+  return ZstdChecker(bytes, bytes_max).check();
 }
 
 }  // namespace faultline::protocol

@@ -9,7 +9,6 @@
 #include <cstddef>
 
 #include "base/bytes.h"
-#include "base/pause.h"
 #include "base/result.h"
 
 namespace faultline::protocol {
@@ -18,6 +17,6 @@ namespace faultline::protocol {
 /// their blocks, their literals and their sequences. Checksums are left to the library.
 ///
 /// Errors: malformed; too_large if the size exceeds `bytes_max`.
-Result<std::size_t> check_zstd_frames(Bytes bytes, std::size_t bytes_max, Pause pause = no_pause);
+Result<std::size_t> check_zstd_frames(Bytes bytes, std::size_t bytes_max);
 
 }  // namespace faultline::protocol

@@ -1,44 +1,48 @@
-// BatchChecker checks the batches of all producers of a broker. It uses bounded memory and yields
-// during long checks.
+// BatchChecker checks the batches of all producers of a broker, in jobs and in bounded memory.
 //
-// A small batch may decompress to many megabytes, which stay in memory while the check yields. So
-// only one such check runs at a time. Meanwhile, batches of the usual size are checked without
-// yielding, and larger batches wait.
+// A small batch may decompress to many megabytes, and only the attempt shows it. So a check has
+// three rising limits, and starts again with the next one if it needs more. Any number of checks
+// may use the lowest limit, eight the next, and only one the highest.
 #pragma once
 
+#include <cstdint>
+
+#include "broker/config/topic_config.h"
 #include "broker/protocol/produced_batch.h"
-#include "runtime/held_permits.h"
+#include "codec/schema.h"
 #include "runtime/sync.h"
 
 namespace faultline {
 
+class Jobs;
+
+/// The result of a check, and what it was made for.
+struct CheckedBatch {
+  Slice records;
+  std::int64_t checked_at_ms = 0;
+  protocol::ProduceRules rules;
+  Result<protocol::ProducedBatch> result;
+
+  /// Returns whether this is the check of the very bytes `of`, under the rules of `config`.
+  bool holds_for(const Slice& of, const TopicConfig& config, codec::Version produce_version) const;
+};
+
 class BatchChecker {
  public:
-  /// Refuses batches that decompress to more than `bytes`.
+  static constexpr std::size_t usual_checks_max = 8;
+
+  /// Refuses batches that decompress to more than `bytes`. All running checks together hold a
+  /// quarter more, and 64 KiB in each thread.
   void limit_decompression(std::size_t bytes) { decompressed_bytes_max_ = bytes; }
 
   /// May suspend. Errors: as check_produced; cancelled.
-  Result<protocol::ProducedBatch> check(const Slice& records, protocol::ProduceRules rules) {
-    // The limit is lower if the batch may be recompressed, because compression takes far longer.
-    const std::size_t usual_bytes_max = rules.stored_as ? 64 << 10 : 1 << 20;
-    if (permit_.available() == 0 && records.size() <= 2 * usual_bytes_max) {
-      maybe_yield_before(static_cast<std::int64_t>(records.size()) * 2ns);
-      protocol::ProduceRules usual = rules;
-      usual.decompressed_bytes_max = usual_bytes_max;
-      if (Result<protocol::ProducedBatch> checked = protocol::check_produced(records, usual))
-        return checked;
-    }
-
-    TRY(permit_.acquire());
-    const HeldPermits held(permit_, 1);
-    rules.decompressed_bytes_max = decompressed_bytes_max_;
-    rules.pause = maybe_yield;
-    return protocol::check_produced(records, rules);
-  }
+  Result<protocol::ProducedBatch> check(Jobs& jobs, const Slice& records,
+                                        protocol::ProduceRules rules);
 
  private:
   std::size_t decompressed_bytes_max_ = protocol::decompressed_bytes_max_default;
-  Semaphore permit_{1};
+  Semaphore usual_checks_{usual_checks_max};
+  Semaphore large_checks_{1};
 };
 
 }  // namespace faultline

@@ -248,7 +248,7 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// Validates, timestamps and appends a produce request's batch for this partition. May suspend. A
   /// duplicate from an idempotent producer is not appended again, and gets the result of the
   /// original batch. A transactional batch needs a `guard` for a transaction that the coordinator
-  /// has confirmed.
+  /// has confirmed. `early` saves the check, if it was made for these bytes and the present rules.
   /// Errors: CORRUPT_MESSAGE, INVALID_RECORD, MESSAGE_TOO_LARGE, UNSUPPORTED_COMPRESSION_TYPE,
   /// NOT_ENOUGH_REPLICAS (acks is -1 and the ISR is too small, or an earlier batch must arrive
   /// first), NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR, OUT_OF_ORDER_SEQUENCE_NUMBER,
@@ -256,7 +256,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   /// THROTTLING_QUOTA_EXCEEDED (too many producers). On error, nothing is appended.
   Outcome<AppendedBatch> append(const protocol::Records& records, std::int16_t acks,
                                 protocol::Version produce_version,
-                                const TransactionGuard* guard = nullptr);
+                                const TransactionGuard* guard = nullptr,
+                                const CheckedBatch* early = nullptr);
 
   /// Appends a batch that this broker has made, without the checks and limits for client batches.
   /// Does not suspend.

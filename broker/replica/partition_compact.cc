@@ -25,8 +25,9 @@ Compactor Partition::compactor() {
     if (bug(bugs::compaction_past_last_stable)) return high_watermark();
     return log_->last_stable_offset(high_watermark());
   };
-  return Compactor(*log_.edit(),
-                   {.stable_end = stable_end, .may_purge = [this] { return !is_being_copied(); }});
+  return Compactor(*log_.edit(), {.jobs = host_.env.jobs,
+                                  .stable_end = stable_end,
+                                  .may_purge = [this] { return !is_being_copied(); }});
 }
 
 Result<> Partition::compact(const CompactorBudget& budget) {

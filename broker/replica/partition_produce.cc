@@ -39,11 +39,18 @@ ApiError disk_is_full(BrokerId broker) {
 
 Outcome<AppendedBatch> Partition::append(const protocol::Records& records, std::int16_t acks,
                                          protocol::Version produce_version,
-                                         const TransactionGuard* guard) {
-  const protocol::ProduceRules produce_rules =
-      produce_rules_of(config_, produce_version, to_unix_ms(host_.env.clock.wall_now()));
-  const Result<protocol::ProducedBatch> checked =
-      host_.batches.check(records.joined(), produce_rules);
+                                         const TransactionGuard* guard, const CheckedBatch* early) {
+  // The topic's settings may change during a check.
+  const Slice bytes = records.joined();
+  std::optional<CheckedBatch> own;
+  const CheckedBatch* last = early;
+  while (last == nullptr || !last->holds_for(bytes, config_, produce_version)) {
+    const std::int64_t now_ms = to_unix_ms(host_.env.clock.wall_now());
+    const protocol::ProduceRules present = produce_rules_of(config_, produce_version, now_ms);
+    last = &own.emplace(
+        CheckedBatch{bytes, now_ms, present, host_.batches.check(host_.env.jobs, bytes, present)});
+  }
+  const Result<protocol::ProducedBatch>& checked = last->result;
 
   const NoSuspend decision;
   const replication::Leader* rules = leading();

@@ -299,8 +299,9 @@ Outcome<OffsetAndTimestamp> Partition::find_offset_once(std::int64_t timestamp, 
   }
 
   const Result<std::optional<OffsetAndTimestamp>> found =
-      timestamp == max_timestamp ? newest_record(*log_.edit(), end_for(reader))
-                                 : first_record_since(*log_.edit(), timestamp, end_for(reader));
+      timestamp == max_timestamp
+          ? newest_record(host_.env.jobs, *log_.edit(), end_for(reader))
+          : first_record_since(host_.env.jobs, *log_.edit(), timestamp, end_for(reader));
   if (!found) return read_error(found.error());
   if (*found) return **found;
   if (!end_known) return not_yet;

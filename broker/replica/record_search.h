@@ -21,11 +21,12 @@ struct OffsetAndTimestamp {
 
 /// Returns the first record below offset `end` with a timestamp of at least `timestamp_ms`.
 /// Suspends. Errors: as PartitionLog::read.
-Result<std::optional<OffsetAndTimestamp>> first_record_since(PartitionLog& log,
+Result<std::optional<OffsetAndTimestamp>> first_record_since(Jobs& jobs, PartitionLog& log,
                                                              std::int64_t timestamp_ms,
                                                              std::int64_t end);
 /// Returns the first record below `end` with the greatest timestamp. Suspends, and returns the same
 /// errors as PartitionLog::read().
-Result<std::optional<OffsetAndTimestamp>> newest_record(PartitionLog& log, std::int64_t end);
+Result<std::optional<OffsetAndTimestamp>> newest_record(Jobs& jobs, PartitionLog& log,
+                                                        std::int64_t end);
 
 }  // namespace faultline

@@ -52,7 +52,7 @@ Connection::Connection(Env& env, std::unique_ptr<Stream> stream, RequestStarter&
       admission_(admission),
       limits_(limits),
       seat_(admission, *stream_, proof_for(starter)),
-      caller_(*stream_, admission.client_pools(), limits.request_elements_max),
+      caller_(env.tasks, *stream_, admission.client_pools(), limits.request_elements_max),
       frames_(*stream_, env.clock, caller_.memory.requests,
               seat_.on_probation() ? probation_limits : limits.frame),
       in_flight_(limits.requests_in_flight_max),
@@ -92,6 +92,7 @@ void Connection::run(tls::TlsStream* secure) {
 
   in_flight_.close();
   stop_reading();
+  caller_.appends.close();  // Its requests use the memory that `in_flight_` has charged.
   // The reader may be waiting for memory held by requests that will never get a response.
   while (in_flight_.size() > 0) static_cast<void>(in_flight_.receive());
   readers_.join();

@@ -3,11 +3,11 @@
 //
 // Responses are sent in the order of the requests. Producers have many requests in flight, and each
 // acknowledgement waits for a sync. To let them share syncs, a produce request is *started*
-// (checked and appended) when it arrives. It is *finished* (waits for its sync) when its response
-// is next in line. All other requests do all their work when they are next in line, so they see the
-// effects of all earlier requests. There is one drawback: if a produce request follows a
-// CreateTopics on the same connection without waiting for the response, it does not find the topic
-// yet.
+// (checked and appended; see append_queue.h) when it arrives. It is *finished* (waits for its sync)
+// when its response is next in line. All other requests do all their work when they are next in
+// line, so they see the effects of all earlier requests. There is one drawback: if a produce
+// request follows a CreateTopics on the same connection without waiting for the response, it does
+// not find the topic yet.
 //
 // The reading fiber notices when the client has gone, and ends the waits of the writing fiber. A
 // response to a slow client holds memory. If other responses are waiting for that memory, the

@@ -177,12 +177,13 @@ Result<FinishRequest> defer_share_fetch(BrokerCall deferred) {
 Result<FinishRequest> append_produced(BrokerCall call) {
   protocol::ProduceRequest request;
   MemoryCharge memory = TRY(decode_call(call, request));
-  FinishProduce finish =
-      start_produce(call.context, request, call.header.api_version, std::move(memory));
+  const std::int16_t acks = request.acks;
+  FinishProduce finish = TRY(
+      start_produce(call.context, std::move(request), call.header.api_version, std::move(memory)));
   Caller& caller = call.context.caller;
   charge_produced(caller, call.header, call.body.size());
   return FinishRequest([&caller, &trace = call.context.env.trace, header = std::move(call.header),
-                        acks = request.acks, finish = std::move(finish)]() -> Result<Reply> {
+                        acks, finish = std::move(finish)]() -> Result<Reply> {
     protocol::ProduceResponse response = TRY(finish());
     trace_produced(trace, response, acks);
     // This call also charges the request's time, so it is needed even with acks=0.

@@ -18,10 +18,12 @@
 #include "broker/client/connection.h"
 #include "broker/config/effective_config.h"
 #include "broker/protocol/batch_builder.h"
+#include "broker/protocol/batch_cost.h"
 #include "broker/protocol/messages/produce.h"
 #include "broker/replica/replicas.h"
 #include "broker/share/group_store.h"
 #include "runtime/held_permits.h"
+#include "runtime/jobs.h"
 
 namespace faultline::share {
 namespace {
@@ -173,8 +175,11 @@ class LetterBatch {
       cursor.last_offset = batch.last_offset();
       if (batch.is_control()) cursor.marker_offset = batch.base_offset();
       if (!group_.config().errors_deadletterqueue_copy_record_enable) return {};
-      auto records = protocol::RecordIterator::open(
-          batch, std::max(protocol::decompressed_bytes_max_default, batch.size()), maybe_yield);
+      auto records = run_job_if_long(commons_.env.jobs, protocol::time_to_read(batch), [batch] {
+        return protocol::RecordIterator::open(
+            batch, std::max(protocol::decompressed_bytes_max_default, batch.size()));
+      });
+      TRY(source_.check_open());
       if (!records) return ApiError(records.error());
       cursor.records = *std::move(records);
     }

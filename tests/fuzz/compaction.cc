@@ -26,8 +26,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const std::int64_t clean_end : {std::int64_t{0}, batch.next_offset()}) {
     compaction::RecordFilter filter({.clean_end = clean_end, .map = {.bytes_max = 1000}},
                                     producers);
-    ENSURE(filter.note(batch).value());
-    batch = filter.apply(batch, {.now_ms = 1'700'000'000'000}).value();
+    ENSURE(filter.note({batch}).value());
+    batch = filter.apply({batch}, {.now_ms = 1'700'000'000'000}).value();
     ENSURE(protocol::read_records(batch).has_value());
   }
   return 0;

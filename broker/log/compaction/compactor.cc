@@ -1,6 +1,6 @@
-// A pass runs on the broker's thread, so the simulator runs it too, and it lets requests run
-// between batches. Beside the keys, it holds its buffers, one decompressed batch, and 100 bytes for
-// each producer. A filler never crosses leader epochs.
+// A pass reads and writes on the broker's thread, and filters each read in a job. Beside the keys,
+// it holds its buffers, one decompressed batch, and 100 bytes for each producer. A filler never
+// crosses leader epochs.
 //
 // A purge does not wait until all replicas have compacted. That rule would let a dead broker keep
 // tombstones for ever, and would miss a replica that is taken away and returns with its old log.
@@ -12,14 +12,17 @@
 #include "broker/log/compaction/log_rewrite.h"
 #include "broker/log/pacer.h"
 #include "broker/log/trace_points.h"
+#include "broker/protocol/batch_cost.h"
+#include "runtime/jobs.h"
 
 namespace faultline {
 namespace {
 
 // Reads are small, because requests must wait while the data is copied and checked. Writes are
 // small, so that they need no other thread.
-constexpr std::size_t pass_read_bytes_max = 16 << 10;
+constexpr std::size_t pass_read_bytes_max = 64 << 10;
 constexpr std::size_t pass_write_bytes_max = 16 << 10;
+constexpr Duration time_per_key = 100ns;  // For its digest, and its slot in the map.
 
 std::int64_t in_ms(Duration time) {
   return std::chrono::duration_cast<std::chrono::milliseconds>(time).count();
@@ -42,8 +45,7 @@ class Compactor::Pass {
                  .stable_end = compactor.host_.stable_end(),
                  .delete_retention_ms = log_.config().compaction->delete_retention_ms,
                  .map = budget.map,
-                 .pause = maybe_yield,
-                 .on_removed = removal_tracer(log_)},
+                 .on_removed = removal_collector()},
                 log_.producers()),
         pacer_(log_.context().clock, budget.bytes_per_second) {}
 
@@ -58,8 +60,7 @@ class Compactor::Pass {
 
     progress_.percent = 0;
     TRY(rewrite_.begin(plan_.end));
-    TRY(read(log_.log_start(), plan_.end,
-             [this](const protocol::BatchView& batch) { return filter_.note(batch); }));
+    TRY(read(log_.log_start(), plan_.end, &Pass::note));
     TRY(rewrite_segments());
     TRY(rewrite_.finish(filter_.mapped_end(), filter_.last_horizon_ms()));
 
@@ -76,31 +77,48 @@ class Compactor::Pass {
   }
 
  private:
-  static std::function<void(std::int64_t, std::int64_t)> removal_tracer(const PartitionLog& log) {
-    if (!log.context().trace.enabled(RecordCompacted::point.level)) return {};
-    return [&log](std::int64_t offset, std::int64_t newest) {
-      emit_event(log.context().trace, RecordCompacted{log.directory(), offset, newest});
-    };
+  /// The batches of one read.
+  struct Run {
+    std::int64_t offset = 0;
+    std::vector<compaction::FoundBatch> batches{};
+    Duration filter_time{};  // An estimate.
+  };
+  struct Removal {
+    std::int64_t offset;
+    std::int64_t newest;
+  };
+
+  std::function<void(std::int64_t, std::int64_t)> removal_collector() {
+    if (!log_.context().trace.enabled(RecordCompacted::point.level)) return {};
+    return
+        [this](std::int64_t offset, std::int64_t newest) { removals_.push_back({offset, newest}); };
   }
 
-  /// Calls `visit` for each batch until `visit` returns false.
-  Result<> read(std::int64_t offset, std::int64_t end,
-                const std::function<Result<bool>(const protocol::BatchView&)>& visit) {
+  /// Checks after a suspension that the batches from `offset` on are still to be compacted.
+  Result<> check_from(std::int64_t offset) const {
+    TRY(rewrite_.check());
+    if (offset < log_.log_start() || !log_.config().compaction)
+      return Error(Errc::closed, "the log was trimmed, or its policy changed");
+    return {};
+  }
+
+  /// Calls `visit` for each read until `visit` returns false.
+  Result<> read(std::int64_t offset, std::int64_t end, Result<bool> (Pass::*visit)(const Run&)) {
     while (offset < end) {
       const Result<ReadResult> found =
           log_.read(offset, {.upper_bound = end, .max_bytes = read_bytes_});
-      TRY(rewrite_.check());
-      if (offset < log_.log_start() || !log_.config().compaction)
-        return Error(Errc::closed, "the log was trimmed, or its policy changed");
+      TRY(check_from(offset));
       if (!found) return found.error();
       ENSURE(found->next_offset > offset);
 
-      moment_ = compactor_.moment();
+      Run run{offset};
       for (const Slice& bytes : found->batches) {
-        TRY(pacer_.step(bytes.size()));
         const protocol::BatchView batch = TRY(protocol::BatchView::parse(bytes));
-        if (!TRY(visit(batch))) return {};
+        run.batches.push_back(compaction::look_up(batch, log_.producers().transactions()));
+        run.filter_time += protocol::time_to_read(batch) + time_per_key * batch.count();
       }
+      TRY(pacer_.step(found->bytes));
+      if (!TRY((this->*visit)(run))) return {};
 
       offset = found->next_offset;
       bytes_read_ += static_cast<std::int64_t>(found->bytes);
@@ -117,8 +135,7 @@ class Compactor::Pass {
       if (offset >= filter_.mapped_end()) break;
       if (segment.next_offset <= offset) continue;
       if (rewrite_.draft() != nullptr && !joins_draft(segment)) TRY(install());
-      TRY(read(offset, segment.next_offset,
-               [this](const protocol::BatchView& batch) { return apply(batch); }));
+      TRY(read(offset, segment.next_offset, &Pass::apply));
       offset = segment.next_offset;
     }
     return rewrite_.draft() == nullptr ? Result<>() : install();
@@ -135,11 +152,35 @@ class Compactor::Pass {
     return may_join(compactor_.facts_of(*rewrite_.draft()), segment, bytes_max, period_ms);
   }
 
-  Result<bool> apply(const protocol::BatchView& batch) {
-    const protocol::BatchView kept = TRY(filter_.apply(batch, moment_));
-    records_removed_ += batch.count() - kept.count();
-    TRY(pacer_.step(compaction::is_filler(kept) ? 0 : kept.size()));
-    TRY(rewrite_.add(kept));
+  Result<bool> note(const Run& run) {
+    const bool has_room =
+        TRY(run_job(compactor_.host_.jobs, run.filter_time, [&]() -> Result<bool> {
+          for (const compaction::FoundBatch& found : run.batches) {
+            if (!TRY(filter_.note(found))) return false;
+          }
+          return true;
+        }));
+    TRY(check_from(run.offset));
+    return has_room;
+  }
+
+  Result<bool> apply(const Run& run) {
+    const compaction::Moment moment = compactor_.moment();
+    std::vector<protocol::BatchView> kept;
+    TRY(run_job(compactor_.host_.jobs, 2 * run.filter_time, [&]() -> Result<> {
+      for (const compaction::FoundBatch& found : run.batches)
+        kept.push_back(TRY(filter_.apply(found, moment)));
+      return {};
+    }));
+    TRY(check_from(run.offset));
+
+    for (const auto [offset, newest] : std::exchange(removals_, {}))
+      emit_event(log_.context().trace, RecordCompacted{log_.directory(), offset, newest});
+    for (std::size_t i = 0; i < kept.size(); ++i) {
+      records_removed_ += run.batches[i].batch.count() - kept[i].count();
+      TRY(pacer_.step(compaction::is_filler(kept[i]) ? 0 : kept[i].size()));
+      TRY(rewrite_.add(kept[i]));
+    }
     return true;
   }
 
@@ -161,7 +202,7 @@ class Compactor::Pass {
   CompactionProgress& progress_;
   compaction::RecordFilter filter_;
   Pacer pacer_;
-  compaction::Moment moment_;
+  std::vector<Removal> removals_;  // Those of the last job, if they are traced.
   std::int64_t bytes_read_ = 0;
   std::int64_t records_removed_ = 0;
   std::int64_t purged_installed_ = 0;

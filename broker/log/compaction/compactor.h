@@ -26,8 +26,9 @@ struct CompactorBudget {
   std::int64_t bytes_per_second = INT64_MAX;
 };
 
-/// Callbacks for information that only the owner of the log has. They must not suspend.
+/// What only the owner of the log has. The callbacks must not suspend.
 struct CompactorHost {
+  Jobs& jobs;
   std::function<std::int64_t()> stable_end;  // Returns the last stable offset.
   std::function<bool()> may_purge;
 };

@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 
+#include "broker/server/handlers/append_queue.h"
 #include "broker/server/handlers/granted_names.h"
 #include "broker/server/handlers/long_polls.h"
 #include "broker/server/handlers/peer_memory.h"
@@ -19,8 +20,11 @@ struct ClusterMessage;
 }
 
 struct Caller {
-  Caller(Stream& own_stream, PeerPools& pools, std::size_t request_elements_max)
-      : stream(own_stream), memory(pools), elements_max(request_elements_max) {}
+  Caller(Tasks& tasks, Stream& own_stream, PeerPools& pools, std::size_t request_elements_max)
+      : stream(own_stream),
+        memory(pools),
+        elements_max(request_elements_max),
+        appends(tasks, throttle.run_time) {}
 
   Stream& stream;  // Handlers use the stream only to check whether the peer is still connected.
   PeerMemory memory;
@@ -49,6 +53,7 @@ struct Caller {
   std::string host;
   /// The peer's name in ACLs and quotas. It comes from a login or from the peer's certificate.
   std::string principal = "User:ANONYMOUS";
+  AppendQueue appends;  // Declared last, because its fibers use the other members.
 };
 
 }  // namespace faultline

@@ -88,13 +88,13 @@ struct FetchResult {
 Result<FetchResult> handle_fetch(HandlerContext context, const protocol::FetchRequest& request,
                                  protocol::Version version);
 
-/// Checks and appends the records, and fills in the names of topics that `request` identifies by
-/// id. Returns a function that waits as `acks` requires, and then returns the response. That
-/// function holds `memory`.
+/// Checks and appends the records, at once or through the caller's AppendQueue. Returns a function
+/// that waits as `acks` requires, and then returns the response. That function holds `memory`.
+/// May suspend. Errors: as AppendQueue::push().
 /// With acks=0, no response can carry an error. The function then fails with invalid_argument, and
 /// the connection must be closed.
 using FinishProduce = std::function<Result<protocol::ProduceResponse>()>;
-FinishProduce start_produce(HandlerContext context, protocol::ProduceRequest& request,
-                            protocol::Version version, MemoryCharge memory);
+Result<FinishProduce> start_produce(HandlerContext context, protocol::ProduceRequest request,
+                                    protocol::Version version, MemoryCharge memory);
 
 }  // namespace faultline

@@ -9,6 +9,7 @@
 #include "broker/protocol/record_batch.h"
 #include "broker/server/handlers/authorization.h"
 #include "broker/server/handlers/cluster_view.h"
+#include "broker/server/handlers/early_checks.h"
 #include "broker/server/handlers/handler.h"
 #include "broker/server/handlers/long_work.h"
 #include "broker/server/handlers/produce_refusal.h"
@@ -113,7 +114,8 @@ ProducedPartition append_one(HandlerContext context, Started& started,
                              const ProduceRequest& request, std::size_t topic_index,
                              const ProduceRequest::Topic::Partition& wanted,
                              std::size_t response_index, protocol::Version version,
-                             const ProduceTransaction& transaction, LongWork& work) {
+                             const ProduceTransaction& transaction, const EarlyChecks& checks,
+                             LongWork& work) {
   ProducedPartition response;
   response.index = wanted.index;
   if (!known_acks(request.acks)) {
@@ -151,7 +153,7 @@ ProducedPartition append_one(HandlerContext context, Started& started,
   if (numbers && version > protocol::last_produce_version_by_name)
     name_refusals(context, *partition, *numbers);
   const Outcome<AppendedBatch> appended =
-      transaction.append(*partition, wanted.records, request.acks);
+      transaction.append(*partition, wanted.records, request.acks, checks.find(*partition));
   response.log_start_offset = partition->log_start_offset();
   if (!appended) {
     refuse(response, appended.error());
@@ -225,16 +227,18 @@ Result<ProduceResponse> finish(HandlerContext context, Started& started, std::in
   return std::move(started.response);
 }
 
-}  // namespace
+/// A request that waits in an AppendQueue.
+struct QueuedProduce {
+  ProduceRequest request;
+  EarlyChecks checks;
+};
 
-FinishProduce start_produce(HandlerContext context, ProduceRequest& request,
-                            protocol::Version version, MemoryCharge memory) {
-  // The pointer is shared only because std::function must be copyable.
-  auto started = std::make_shared<Started>();
+/// The request's turn. Every decision about the request is made here, after its early checks.
+void append_all(HandlerContext context, ProduceRequest& request, protocol::Version version,
+                const EarlyChecks& checks, Started& started) {
   if (version > protocol::last_produce_version_by_name)
     name_topics(context.broker.image(), request);
-  started->memory = std::move(memory);
-  started->deadline =
+  started.deadline =
       after(context.env.clock.now(), std::chrono::milliseconds(std::max(request.timeout_ms, 0)));
 
   std::vector<ProduceResponse::Topic> unwritable = take_unwritable(context, request);
@@ -245,30 +249,55 @@ FinishProduce start_produce(HandlerContext context, ProduceRequest& request,
     topic.name = request.topic_data[t].name;
     topic.topic_id = request.topic_data[t].topic_id;
     for (const auto& wanted : request.topic_data[t].partition_data) {
-      topic.partition_responses.push_back(append_one(context, *started, request, t, wanted,
+      topic.partition_responses.push_back(append_one(context, started, request, t, wanted,
                                                      topic.partition_responses.size(), version,
-                                                     transaction, work));
+                                                     transaction, checks, work));
       if (const ErrorCode code = topic.partition_responses.back().error_code;
           code != ErrorCode::none) {
-        started->failure = code;
+        started.failure = code;
         count_failure(context.broker, topic.name, false);
         if (const std::optional<BatchNumbers> numbers = numbers_of(wanted.records))
           note_refusal(context, topic.name, topic.topic_id, wanted.index, *numbers, code);
       }
       maybe_yield();
     }
-    started->response.responses.push_back(std::move(topic));
+    started.response.responses.push_back(std::move(topic));
   }
 
   for (ProduceResponse::Topic& topic : unwritable) {
     if (!topic.partition_responses.empty())
-      started->failure = topic.partition_responses.front().error_code;
+      started.failure = topic.partition_responses.front().error_code;
     for (std::size_t i = 0; i < topic.partition_responses.size(); ++i)
       count_failure(context.broker, topic.name, false);
-    started->response.responses.push_back(std::move(topic));
+    started.response.responses.push_back(std::move(topic));
+  }
+}
+
+}  // namespace
+
+Result<FinishProduce> start_produce(HandlerContext context, ProduceRequest request,
+                                    protocol::Version version, MemoryCharge memory) {
+  // The pointers are shared, because std::function must be copyable, and because the queue's fiber
+  // fills in what the connection's writer sends.
+  auto started = std::make_shared<Started>();
+  started->memory = std::move(memory);
+  const std::int16_t acks = request.acks;
+  AppendQueue& queue = context.caller.appends;
+  EarlyChecks checks(context, request, version);
+  if (checks.empty() && queue.is_idle()) {
+    append_all(context, request, version, checks, *started);
+    return FinishProduce([context, started, acks] { return finish(context, *started, acks); });
   }
 
-  return [context, started, acks = request.acks] { return finish(context, *started, acks); };
+  const auto queued =
+      std::make_shared<QueuedProduce>(QueuedProduce{std::move(request), std::move(checks)});
+  const AppendQueue::Ticket ticket = TRY(
+      queue.push([queued] { queued->checks.run(); },
+                 [=] { append_all(context, queued->request, version, queued->checks, *started); }));
+  return FinishProduce([context, started, acks, ticket]() -> Result<ProduceResponse> {
+    TRY(context.caller.appends.wait(ticket));
+    return finish(context, *started, acks);
+  });
 }
 
 }  // namespace faultline

@@ -81,14 +81,15 @@ Outcome<TransactionGuard> ProduceTransaction::guard_for(const Partition& partiti
 
 Outcome<AppendedBatch> ProduceTransaction::append(Partition& partition,
                                                   const protocol::Records& records,
-                                                  std::int16_t acks) const {
+                                                  std::int16_t acks,
+                                                  const CheckedBatch* early) const {
   const std::optional<protocol::BatchView> batch = transactional_batch(records);
-  if (!batch) return partition.append(records, acks, version_);
+  if (!batch) return partition.append(records, acks, version_, nullptr, early);
   if (!has_id_)
     return ApiError(ErrorCode::transactional_id_authorization_failed,
                     "a transactional batch without a transactional id");
   const Outcome<TransactionGuard> guard = guard_for(partition, *batch);
-  return guard ? partition.append(records, acks, version_, &*guard) : guard.error();
+  return guard ? partition.append(records, acks, version_, &*guard, early) : guard.error();
 }
 
 }  // namespace faultline

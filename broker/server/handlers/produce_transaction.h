@@ -1,6 +1,6 @@
 // ProduceTransaction handles the transactional batches of one produce request. It asks the
-// coordinator once for all their partitions. The fiber that reads the connection makes this call,
-// so that later requests cannot overtake the request.
+// coordinator once for all their partitions. The call is part of the request's turn to append, so
+// that later requests cannot overtake the request.
 #pragma once
 
 #include <map>
@@ -18,7 +18,7 @@ class ProduceTransaction {
 
   /// Calls Partition::append() for any batch of the request.
   Outcome<AppendedBatch> append(Partition& partition, const protocol::Records& records,
-                                std::int16_t acks) const;
+                                std::int16_t acks, const CheckedBatch* early) const;
 
  private:
   Outcome<TransactionGuard> guard_for(const Partition& partition,

@@ -30,10 +30,12 @@ struct FilteredLog {
   std::string pass(std::int64_t now_ms = 0, bool may_purge = true) {
     compaction::RecordFilter filter(config, producers);
     for (const protocol::BatchView& batch : batches) {
-      if (!filter.note(batch).value()) break;
+      if (!filter.note(compaction::look_up(batch, producers.transactions())).value()) break;
     }
     for (protocol::BatchView& batch : batches) {
-      batch = filter.apply(batch, {now_ms, may_purge}).value();
+      batch =
+          filter.apply(compaction::look_up(batch, producers.transactions()), {now_ms, may_purge})
+              .value();
       REQUIRE(batch.crc_matches());
     }
     config.clean_end = filter.mapped_end();

@@ -5,6 +5,7 @@
 #include "base/random.h"
 #include "broker/log/compaction/log_rewrite.h"
 #include "catch2.h"
+#include "inline_jobs.h"
 #include "keyed_batches.h"
 #include "log_fixture.h"
 
@@ -16,6 +17,7 @@ namespace {
 struct CompactedLog : LogFixture {
   using Table = std::map<std::string, std::string>;
 
+  InlineJobs jobs;
   CompactorBudget budget;
   CompactionProgress progress;
 
@@ -33,8 +35,8 @@ struct CompactedLog : LogFixture {
       write("a=" + std::to_string(i) + " k" + std::to_string(i % 9) + (i > 10 ? "" : "=1"));
   }
   Compactor compactor() {
-    return Compactor(
-        *log, {[this] { return log->last_stable_offset(log->log_end()); }, [] { return true; }});
+    return Compactor(*log, {jobs, [this] { return log->last_stable_offset(log->log_end()); },
+                            [] { return true; }});
   }
   Result<> compact() {
     log->close_active_segment();
@@ -379,4 +381,27 @@ TEST_CASE_METHOD(CompactedLog,
   };
   in_fiber([&] { CHECK(LogRewrite::run(*log, 1000, work).error() == Errc::closed); });
   CHECK(log->compaction().clean_end == 0);
+}
+
+TEST_CASE("compactor: it removes nothing more if the policy changes during any of its jobs") {
+  for (int changing_job = 0;; ++changing_job) {
+    CAPTURE(changing_job);
+    CompactedLog node;
+    node.fill();
+    int jobs_begun = 0;
+    std::optional<std::uint64_t> bytes_then;
+    node.jobs.meanwhile = [&] {
+      if (jobs_begun++ != changing_job) return;
+      node.config.compaction.reset();
+      node.log->configure(node.config).value();
+      bytes_then = node.log->size_bytes();
+    };
+    const Result<> done = node.compact();
+    if (!bytes_then) {
+      CHECK(changing_job >= 4);
+      break;
+    }
+    REQUIRE(done.error() == Errc::closed);
+    REQUIRE(node.log->size_bytes() == *bytes_then);
+  }
 }

@@ -112,16 +112,12 @@ TEST_CASE("partitioner: murmur2 matches the Java client") {
         static_cast<std::int32_t>((-790332482 & 0x7fffffff) % 7));
 }
 
-TEST_CASE(
-    "compression: a megabyte of random data is compressed with pauses and survives a round trip") {
-  static int pauses = 0;
+TEST_CASE("compression: a megabyte of random data survives a round trip") {
   faultline::RandomStream random(1);
   std::string noise((1 << 20) + GENERATE(0U, 1U), ' ');
   for (char& c : noise) c = static_cast<char>(random.next());
   for (const Codec codec : {Codec::gzip, Codec::snappy, Codec::lz4, Codec::zstd}) {
-    pauses = 0;
-    const Slice packed = compress(codec, as_bytes(noise), [] { ++pauses; }).value();
-    CHECK(pauses >= 7);
+    const Slice packed = compress(codec, as_bytes(noise)).value();
     CHECK((as_text(decompress(codec, packed, 2 << 20).value()) == noise));
   }
 }

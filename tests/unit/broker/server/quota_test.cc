@@ -1,6 +1,6 @@
 // Tests quotas over the wire protocol, in virtual time. The raw client ignores throttle_time_ms, so
-// only muting slows it down. tests/interop/test_quotas.py covers request_percentage, because code
-// takes no time in the simulator.
+// only muting slows it down. tests/interop/test_quotas.py covers request_percentage, because only
+// jobs take time in the simulator (jobs_test.cc).
 #include "cluster_world.h"
 #include "requests.h"
 
