@@ -14,7 +14,7 @@ RecordFilter::RecordFilter(const RecordFilterConfig& config,
     live_.emplace_hint(live_.end(), id, LastBatches());
 }
 
-FoundBatch look_up(const BatchView& batch, const replication::TransactionIndex& transactions) {
+InputBatch look_up(const BatchView& batch, const replication::TransactionIndex& transactions) {
   return {batch, batch.is_transactional() &&
                      transactions.aborted_at(batch.producer_id(), batch.last_offset()) != nullptr};
 }
@@ -50,7 +50,7 @@ void RecordFilter::note_producer(const BatchView& batch) {
   }
 }
 
-Result<bool> RecordFilter::note(const FoundBatch& found) {
+Result<bool> RecordFilter::note(const InputBatch& found) {
   const BatchView& batch = found.batch;
   note_producer(batch);
   if (batch.next_offset() <= mapped_end_) return true;
@@ -109,7 +109,7 @@ BatchView RecordFilter::without_records(const BatchView& batch, bool purged) con
                 purged || batch.is_purged());
 }
 
-Result<BatchView> RecordFilter::apply(const FoundBatch& found, const Moment& moment) {
+Result<BatchView> RecordFilter::apply(const InputBatch& found, const Moment& moment) {
   const BatchView& batch = found.batch;
   if (batch.base_offset() >= mapped_end_ || is_filler(batch)) return batch;
   if (batch.is_control()) return filter_marker(batch, moment);

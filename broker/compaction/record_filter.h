@@ -47,13 +47,13 @@ struct Moment {
 };
 
 /// A batch, with what the log knows about it.
-struct FoundBatch {
+struct InputBatch {
   BatchView batch;
   bool is_aborted = false;
 };
 
 /// Requires: the batch lies below the log's last stable offset.
-FoundBatch look_up(const BatchView& batch, const replication::TransactionIndex& transactions);
+InputBatch look_up(const BatchView& batch, const replication::TransactionIndex& transactions);
 
 /// Refers to no state of the log, so that a job can use it.
 class RecordFilter {
@@ -63,7 +63,7 @@ class RecordFilter {
 
   /// Adds the batch's keys to the map. Returns false if the map is full.
   /// Errors: as RecordIterator.
-  Result<bool> note(const FoundBatch& found);
+  Result<bool> note(const InputBatch& found);
   /// Returns the offset below which keys are mapped, which is the next pass's clean end. It may lie
   /// inside a batch.
   std::int64_t mapped_end() const { return mapped_end_; }
@@ -71,7 +71,7 @@ class RecordFilter {
 
   /// Returns the batch's replacement: the batch itself, a thinned batch or a filler. Errors: as
   /// RecordIterator and compress().
-  Result<BatchView> apply(const FoundBatch& found, const Moment& moment);
+  Result<BatchView> apply(const InputBatch& found, const Moment& moment);
   /// Returns the latest delete horizon of the mapped batches that were kept, ignoring the log's
   /// last batch; -1 if no batch has a horizon.
   std::int64_t last_horizon_ms() const { return last_horizon_ms_; }

@@ -43,7 +43,7 @@ Duration time_to_check(const BatchView& batch, std::size_t plain_bytes, Codec st
 }
 
 Duration time_to_read(const BatchView& batch) {
-  constexpr std::size_t plain_bytes_min = 64 << 10;
+  constexpr std::size_t plain_bytes_min = 256 << 10;
   const std::size_t at_least = batch.codec() == Codec::none ? 0 : plain_bytes_min;
   return time_to_check(batch, std::max(likely_plain_bytes(batch), at_least), batch.codec());
 }

@@ -41,9 +41,11 @@ Result<protocol::ProducedBatch> BatchChecker::check(Jobs& jobs, const Slice& rec
   if (batch->codec() == protocol::Codec::none && stored_as == protocol::Codec::none)
     return check_within(decompressed_bytes_max_, nullptr);
 
-  const std::size_t small_bytes = std::min<std::size_t>(64 << 10, decompressed_bytes_max_);
+  // A check within the lowest limit may run on this thread, and compression takes far longer.
+  const std::size_t small_bytes = std::min<std::size_t>(
+      stored_as == batch->codec() ? 256 << 10 : 64 << 10, decompressed_bytes_max_);
   const std::size_t usual_bytes = decompressed_bytes_max_ / 4 / usual_checks_max;
-  if (plain_bytes <= small_bytes) {
+  if (plain_bytes <= small_bytes / 2) {
     Result<protocol::ProducedBatch> checked = check_within(small_bytes, nullptr);
     if (checked || checked.error() != Errc::too_large) return checked;
     plain_bytes = 2 * small_bytes;

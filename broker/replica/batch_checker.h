@@ -32,7 +32,7 @@ class BatchChecker {
   static constexpr std::size_t usual_checks_max = 8;
 
   /// Refuses batches that decompress to more than `bytes`. All running checks together hold a
-  /// quarter more, and 64 KiB in each thread.
+  /// quarter more, and 256 KiB in each thread.
   void limit_decompression(std::size_t bytes) { decompressed_bytes_max_ = bytes; }
 
   /// May suspend. Errors: as check_produced; cancelled.

@@ -23,8 +23,8 @@ class Job {
   virtual void run() = 0;
 };
 
-/// Handing a job over and back costs about a quarter of this in processor time.
-inline constexpr Duration job_time_min = 50us;
+/// Handing a job over and back costs up to a quarter of this in processor time.
+inline constexpr Duration job_time_min = 150us;
 
 class Jobs {
  public:

@@ -80,7 +80,7 @@ class Compactor::Pass {
   /// The batches of one read.
   struct Run {
     std::int64_t offset = 0;
-    std::vector<compaction::FoundBatch> batches{};
+    std::vector<compaction::InputBatch> batches{};
     Duration filter_time{};  // An estimate.
   };
   struct Removal {
@@ -155,7 +155,7 @@ class Compactor::Pass {
   Result<bool> note(const Run& run) {
     const bool has_room =
         TRY(run_job(compactor_.host_.jobs, run.filter_time, [&]() -> Result<bool> {
-          for (const compaction::FoundBatch& found : run.batches) {
+          for (const compaction::InputBatch& found : run.batches) {
             if (!TRY(filter_.note(found))) return false;
           }
           return true;
@@ -168,7 +168,7 @@ class Compactor::Pass {
     const compaction::Moment moment = compactor_.moment();
     std::vector<protocol::BatchView> kept;
     TRY(run_job(compactor_.host_.jobs, 2 * run.filter_time, [&]() -> Result<> {
-      for (const compaction::FoundBatch& found : run.batches)
+      for (const compaction::InputBatch& found : run.batches)
         kept.push_back(TRY(filter_.apply(found, moment)));
       return {};
     }));

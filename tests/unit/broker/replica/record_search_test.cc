@@ -15,7 +15,7 @@ TEST_CASE("record search: it returns no record that was deleted during its job")
       CAPTURE(wants_newest, start);
       LogFixture node;
       REQUIRE(node.lead(0).has_value());
-      protocol::BatchBuilder builder({.codec = protocol::Codec::zstd});
+      protocol::BatchBuilder builder({.codec = protocol::Codec::lz4});
       for (int i = 0; i < 5; ++i) builder.append(1000 - i, std::nullopt, as_bytes("value"));
       REQUIRE(node.append_stable(std::move(builder).build().value()).has_value());
 

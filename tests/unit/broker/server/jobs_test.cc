@@ -47,8 +47,8 @@ std::size_t most_jobs_at_once(const sim::RunLog& log, Duration from, Duration be
 TEST_CASE("produce jobs: a connection's batches are checked side by side and appended in order") {
   using protocol::Codec;
   const std::array<Slice, 4> kinds{noisy_batch("a", 20, Codec::none),
-                                   noisy_batch("b", 20'000, Codec::zstd),
-                                   noisy_batch("c", 60'000, Codec::gzip), inflating_batch(100'000)};
+                                   noisy_batch("b", 40'000, Codec::zstd),
+                                   noisy_batch("c", 60'000, Codec::gzip), inflating_batch(300'000)};
   int overtaken = 0;
   const ProbeListener listener([&](const Probe& probe, std::int32_t) {
     if (&probe == &probes::check_overtakes) ++overtaken;
@@ -104,7 +104,7 @@ TEST_CASE("produce jobs: a queue is bounded, and a close drops only the end of i
 TEST_CASE("produce jobs: a batch obeys the settings that its topic has at the end of the check") {
   // The first is checked before its turn, and the second in its turn.
   const std::string large(3 << 20, 'x');
-  const Slice early = batch_of({large, std::string(as_text(noisy_batch("", 20'000, {}).bytes()))},
+  const Slice early = batch_of({large, std::string(as_text(noisy_batch("", 40'000, {}).bytes()))},
                                some_time_ms, {.codec = protocol::Codec::zstd});
   for (const Slice& batch : {early, inflating_batch(large.size())}) {
     for (std::uint64_t seed = 1; seed <= 3; ++seed) {
@@ -153,15 +153,15 @@ TEST_CASE("produce jobs: their time counts against the request quota") {
 }
 
 TEST_CASE("produce jobs: few checks hold decompressed bytes, also if their callers are cancelled") {
-  const Slice usual = inflating_batch(100'000);
-  const Slice large = inflating_batch(300'000);
+  const Slice usual = inflating_batch(300'000);
+  const Slice large = inflating_batch(1'200'000);
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     sim::World world({.seed = seed, .trace_keep = sim::TraceKeep::all});
     int accepted = 0;
     int cancelled = 0;
     world.add_node("node", {}, [&](Env& env) {
       BatchChecker checker;
-      checker.limit_decompression(8 << 20);
+      checker.limit_decompression(32 << 20);
       RandomStream random(seed);
       TaskGroup clients(env.tasks);
       for (int i = 0; i < 60; ++i) {
