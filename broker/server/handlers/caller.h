@@ -53,6 +53,9 @@ struct Caller {
   std::string host;
   /// The peer's name in ACLs and quotas. It comes from a login or from the peer's certificate.
   std::string principal = "User:ANONYMOUS";
+  /// The produce requests that have arrived, and those that have had their turn to append.
+  std::uint64_t produces_arrived = 0;
+  std::uint64_t produces_appended = 0;
   AppendQueue appends;  // Declared last, because its fibers use the other members.
 };
 

@@ -33,6 +33,7 @@ struct Appended {
 };
 
 struct Started {
+  std::uint64_t number = 0;  // The position among the connection's produce requests.
   ProduceResponse response;
   std::vector<Appended> appended;
   Time deadline;
@@ -236,6 +237,8 @@ struct QueuedProduce {
 /// The request's turn. Every decision about the request is made here, after its early checks.
 void append_all(HandlerContext context, ProduceRequest& request, protocol::Version version,
                 const EarlyChecks& checks, Started& started) {
+  // Clients retry a batch that has overtaken another, so no history need show such a fault.
+  ENSURE(started.number == context.caller.produces_appended);
   if (version > protocol::last_produce_version_by_name)
     name_topics(context.broker.image(), request);
   started.deadline =
@@ -271,6 +274,7 @@ void append_all(HandlerContext context, ProduceRequest& request, protocol::Versi
       count_failure(context.broker, topic.name, false);
     started.response.responses.push_back(std::move(topic));
   }
+  ++context.caller.produces_appended;
 }
 
 }  // namespace
@@ -280,6 +284,7 @@ Result<FinishProduce> start_produce(HandlerContext context, ProduceRequest reque
   // The pointers are shared, because std::function must be copyable, and because the queue's fiber
   // fills in what the connection's writer sends.
   auto started = std::make_shared<Started>();
+  started->number = context.caller.produces_arrived++;
   started->memory = std::move(memory);
   const std::int16_t acks = request.acks;
   AppendQueue& queue = context.caller.appends;
