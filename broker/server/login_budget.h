@@ -1,4 +1,4 @@
-// LoginBudget: limits the share of the broker's thread that TLS handshakes and logins use. Any peer
+// LoginBudget: limits the share of one processor that TLS handshakes and logins use. Any peer
 // can request them, and each costs as much as a thousand small requests. So each step is charged
 // its estimated cost in advance, and waits if the share is used up.
 //
