@@ -1,1 +1,1 @@
-faultline_test(tls DEPS tls sim)
+faultline_test(tls DEPS tls sim asio)
