@@ -72,7 +72,7 @@ constexpr std::array broker_keys{
     BrokerKey{"security.inter.broker.protocol", &BrokerConfig::security_inter_broker_protocol,
               "The older form of inter.broker.listener.name."},
     BrokerKey{"max.login.cpu.percent", &BrokerConfig::max_login_cpu_percent,
-              "The share of the broker's thread that TLS handshakes and logins may take; further "
+              "The share of one processor that TLS handshakes and logins may take; further "
               "ones wait. (Kafka has no limit.)",
               1, 100},
     BrokerKey{"log.dirs", &BrokerConfig::log_dirs,
