@@ -70,7 +70,7 @@ Result<> RequestReader::receive(MutableBytes rest, Pace& pace) {
     }
 
     const Result<std::size_t> got =
-        stream_.read_some(rest, std::min(pace.next_look, pace.deadline));
+        stream_.read_announced(rest, std::min(pace.next_look, pace.deadline));
     if (!got && got.error() == Errc::timed_out) continue;
     if (TRY(got) == 0) return Error(Errc::truncated, "end of stream inside a request");
     pace.since_look += *got;

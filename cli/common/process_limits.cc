@@ -1,29 +1,14 @@
 #include "cli/common/process_limits.h"
 
 #include <fmt/format.h>
-#include <sched.h>
 
 #include <algorithm>
 #include <cstdlib>
-#include <fstream>
-#include <sstream>
 
 #include "base/text.h"
-#include "runtime/asio/cgroup.h"
+#include "runtime/asio/processors.h"
 
 namespace faultline::cli {
-namespace {
-
-const CgroupLimits& own_cgroup_limits() {
-  static const CgroupLimits limits = read_cgroup_limits([](const std::string& path) {
-    std::ostringstream text;
-    text << std::ifstream(path).rdbuf();
-    return text.str();
-  });
-  return limits;
-}
-
-}  // namespace
 
 Result<std::optional<std::int64_t>> server_memory_bytes() {
   const char* const text = std::getenv(memory_variable);
@@ -51,10 +36,8 @@ std::uint64_t memory_within_cgroup(std::uint64_t wanted, std::uint64_t processes
 
 unsigned usable_workers() {
   constexpr std::int64_t worker_bytes = 256 << 20;
-  cpu_set_t mask;
-  std::int64_t workers = ::sched_getaffinity(0, sizeof(mask), &mask) == 0 ? CPU_COUNT(&mask) : 1;
+  auto workers = static_cast<std::int64_t>(usable_processors());
   const CgroupLimits& limits = own_cgroup_limits();
-  if (limits.cores) workers = std::min(workers, *limits.cores);
   if (limits.memory_bytes) workers = std::min(workers, *limits.memory_bytes / worker_bytes);
   return static_cast<unsigned>(std::max<std::int64_t>(workers, 1));
 }

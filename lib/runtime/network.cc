@@ -16,7 +16,7 @@ constexpr std::size_t pieces_per_write = 64;
 Result<> read_exactly(Stream& stream, MutableBytes buffer, Time deadline) {
   std::size_t filled = 0;
   while (filled < buffer.size()) {
-    const std::size_t count = TRY(stream.read_some(buffer.subspan(filled), deadline));
+    const std::size_t count = TRY(stream.read_announced(buffer.subspan(filled), deadline));
     if (count == 0) {
       return Error(Errc::truncated, "end of stream after " + std::to_string(filled) + " of " +
                                         std::to_string(buffer.size()) + " bytes");

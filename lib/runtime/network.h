@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -18,6 +19,33 @@
 #include "base/time.h"
 
 namespace faultline {
+
+/// The calls that a transfer makes on its connection. They never wait. They return the bytes that
+/// they have moved, which is 0 if the connection is not ready, has ended or has failed. The
+/// stream's next read or write tells which.
+class SocketCalls {
+ public:
+  virtual ~SocketCalls() = default;
+  virtual std::size_t receive(MutableBytes buffer) = 0;
+  virtual std::size_t send(Bytes bytes) = 0;
+};
+
+/// Lets a layer above a stream, such as TLS, move many bytes on another thread. Only the stream's
+/// reader may wait for input or receive, and only its writer may send.
+class Transfers {
+ public:
+  virtual ~Transfers() = default;
+
+  /// Suspends until `bytes` can be read, the connection can buffer no more, it has ended, or the
+  /// deadline has come. Errors: connection_reset, closed, cancelled.
+  virtual Result<> wait_for_input(std::size_t bytes, Time deadline) = 0;
+
+  /// Suspends until `transfer` has run on another thread, even if the fiber is cancelled meanwhile.
+  /// So unlike a job, it may use its caller's memory. It must be short, and must touch nothing that
+  /// another fiber may use.
+  /// Errors: closed; connection_reset or cancelled, if `transfer` has not run.
+  virtual Result<> run(const std::function<void(SocketCalls&)>& transfer) = 0;
+};
 
 class Stream {
  public:
@@ -51,6 +79,15 @@ class Stream {
 
   virtual const Endpoint& local() const = 0;
   virtual const Endpoint& peer() const = 0;
+
+  /// Like read_some(), for a caller that knows that the peer is sending enough to fill `buffer`.
+  /// It may wait for those bytes until the deadline, and then reads what has arrived.
+  virtual Result<std::size_t> read_announced(MutableBytes buffer, Time deadline) {
+    return read_some(buffer, deadline);
+  }
+
+  /// Returns null if no other thread can serve this stream. The result lives as long as the stream.
+  virtual Transfers* transfers() { return nullptr; }
 };
 
 class Listener {

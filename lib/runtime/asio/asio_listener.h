@@ -21,19 +21,22 @@ inline Endpoint from_asio(const Tcp::endpoint& endpoint) { return to_endpoint(en
 
 /// Wraps a connected socket in a Stream. Errors: connection_reset if the peer has already
 /// disconnected.
-inline Result<std::unique_ptr<Stream>> make_stream(Socket socket) {
+inline Result<std::unique_ptr<Stream>> make_stream(Socket socket, FileLane* transfer_lane) {
   boost::system::error_code error;
   const Tcp::endpoint local = socket.local_endpoint(error);
   if (error) return stream_error(error.value());
   const Tcp::endpoint peer = socket.remote_endpoint(error);
   if (error) return stream_error(error.value());
-  return std::make_unique<AsioStream>(std::move(socket), from_asio(local), from_asio(peer));
+  return std::make_unique<AsioStream>(std::move(socket), from_asio(local), from_asio(peer),
+                                      transfer_lane);
 }
 
 class AsioListener final : public Listener {
  public:
-  explicit AsioListener(Acceptor acceptor)
-      : acceptor_(std::move(acceptor)), local_(from_asio(acceptor_.local_endpoint())) {}
+  AsioListener(Acceptor acceptor, FileLane* transfer_lane)
+      : acceptor_(std::move(acceptor)),
+        local_(from_asio(acceptor_.local_endpoint())),
+        transfer_lane_(transfer_lane) {}
 
   ~AsioListener() override { ENSURE(operations_ == 0); }
 
@@ -49,7 +52,7 @@ class AsioListener final : public Listener {
 
       if (closed_) break;
       if (!operation.error()) {
-        if (Result<std::unique_ptr<Stream>> stream = make_stream(std::move(socket));
+        if (Result<std::unique_ptr<Stream>> stream = make_stream(std::move(socket), transfer_lane_);
             stream.has_value())
           return stream;
         continue;  // The peer has already disconnected.
@@ -92,6 +95,7 @@ class AsioListener final : public Listener {
   // These members never change.
   Acceptor acceptor_;
   const Endpoint local_;
+  FileLane* const transfer_lane_;
   // These members change, and exist only in memory.
   bool closed_ = false;
   unsigned operations_ = 0;  // The number of operations in flight.

@@ -39,6 +39,7 @@ class AsioReactor final : public Reactor, public Tasks {
     boost::asio::post(context_, [this] { on_wake_(); });
   }
   void set_on_wake(std::function<void()> on_wake) override { on_wake_ = std::move(on_wake); }
+  void set_transfer_lane(FileLane& lane) override { transfer_lane_ = &lane; }
 
   Result<std::unique_ptr<Listener>> listen(const SocketAddress& address) override {
     const Tcp::endpoint endpoint = to_asio(address);
@@ -54,7 +55,7 @@ class AsioReactor final : public Reactor, public Tasks {
     if (acceptor.bind(endpoint, error)) return failed("bind", error);
     if (acceptor.listen(Tcp::acceptor::max_listen_connections, error))
       return failed("listen", error);
-    return std::make_unique<AsioListener>(std::move(acceptor));
+    return std::make_unique<AsioListener>(std::move(acceptor), transfer_lane_);
   }
 
   Result<std::unique_ptr<Stream>> connect(const SocketAddress& address, Time deadline) override {
@@ -73,7 +74,7 @@ class AsioReactor final : public Reactor, public Tasks {
       return endpoint_error(operation.error().value(), "connect to",
                             to_string(from_asio(endpoint)));
 
-    std::unique_ptr<Stream> stream = TRY(make_stream(std::move(socket)));
+    std::unique_ptr<Stream> stream = TRY(make_stream(std::move(socket), transfer_lane_));
     // If no process listens on the port, the kernel may choose it as the local port, and TCP then
     // connects the socket to itself.
     if (stream->local() == stream->peer())
@@ -142,6 +143,7 @@ class AsioReactor final : public Reactor, public Tasks {
   // These members never change.
   const std::string_view name_;
   std::function<void()> on_wake_ = [] {};
+  FileLane* transfer_lane_ = nullptr;
   // These members change, and exist only in memory.
   /// One thread runs the context. Other threads only post to it.
   boost::asio::io_context context_{1};

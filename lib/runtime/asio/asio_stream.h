@@ -4,6 +4,10 @@
 // bypass the reactor. This attempt is skipped if the previous call drained or filled the socket, so
 // that request-response traffic wastes no system calls.
 //
+// Large transfers run on the threads of a lane, which make only calls that do not block. All
+// waiting stays with the reactor. Before a large read, SO_RCVLOWAT lets the kernel collect the
+// bytes, so that one hand-over moves them all.
+//
 // Asio can only cancel all operations of a socket, reads and writes together. An operation that is
 // cancelled as a side effect starts again. A socket is closed only after its last operation has
 // completed. Otherwise Asio's io_uring service would reuse the bookkeeping of an operation in
@@ -11,15 +15,19 @@
 #pragma once
 
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <memory>
 #include <utility>
 
 #include "runtime/asio/asio_operation.h"
+#include "runtime/asio/direct_socket.h"
+#include "runtime/asio/file_lane.h"
 #include "runtime/asio/posix_error.h"
 #include "runtime/asio/socket_address.h"
 #include "runtime/network.h"
@@ -41,10 +49,14 @@ inline Result<> may_suspend() {
   return {};
 }
 
-class AsioStream final : public Stream {
+class AsioStream final : public Stream, private Transfers {
  public:
-  AsioStream(Socket socket, Endpoint local, Endpoint peer)
-      : socket_(std::move(socket)), local_(std::move(local)), peer_(std::move(peer)) {
+  /// If `transfer_lane` is null, all calls run on the reactor's thread.
+  AsioStream(Socket socket, Endpoint local, Endpoint peer, FileLane* transfer_lane)
+      : socket_(std::move(socket)),
+        local_(std::move(local)),
+        peer_(std::move(peer)),
+        transfer_lane_(transfer_lane) {
     // If the connection is already broken, the first read reports the error.
     boost::system::error_code ignored;
     socket_.set_option(Tcp::no_delay(true), ignored);
@@ -57,8 +69,7 @@ class AsioStream final : public Stream {
     TRY(usable());
     if (may_hold_data_) {
       TRY(let_others_run());
-      const ssize_t count = without_interrupts(
-          [&] { return recv(descriptor(), buffer.data(), buffer.size(), MSG_DONTWAIT); });
+      const ssize_t count = receive_now(descriptor(), buffer);
       if (count >= 0) return note_read(static_cast<std::size_t>(count), buffer.size());
       if (errno != EAGAIN) return broken(errno);
     }
@@ -76,14 +87,29 @@ class AsioStream final : public Stream {
     }
   }
 
+  Result<std::size_t> read_announced(MutableBytes buffer, Time deadline) override {
+    if (is_large(buffer.size())) {
+      TRY(wait_for_input(buffer.size(), deadline));
+      std::size_t count = 0;
+      TRY(hand_over([&](DirectSocket& socket) { count = socket.receive(buffer); }));
+      if (count > 0) return note_read(count, buffer.size());
+    }
+    return read_some(buffer, deadline);
+  }
+
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time deadline) override {
     TRY(usable());
     if (write_ended_) return Error(Errc::closed);
     Gather gather(pieces);
-    if (may_be_writable_) {
+    if (is_large(gather.bytes) && (may_be_writable_ || takes_large_writes_)) {
+      if (!may_be_writable_) TRY(wait_until_ready(Socket::wait_write, deadline));
+      std::size_t count = 0;
+      TRY(hand_over([&](DirectSocket& socket) { count = socket.send(gather.message); }));
+      if (count > 0) return note_written(count, gather.bytes);
+      TRY(usable());
+    } else if (may_be_writable_) {
       TRY(let_others_run());
-      const ssize_t count = without_interrupts(
-          [&] { return sendmsg(descriptor(), &gather.message, MSG_DONTWAIT | MSG_NOSIGNAL); });
+      const ssize_t count = send_now(descriptor(), gather.message);
       if (count >= 0) return note_written(static_cast<std::size_t>(count), gather.bytes);
       if (errno != EAGAIN) return broken(errno);
     }
@@ -114,6 +140,7 @@ class AsioStream final : public Stream {
 
   const Endpoint& local() const override { return local_; }
   const Endpoint& peer() const override { return peer_; }
+  Transfers* transfers() override { return transfer_lane_ != nullptr ? this : nullptr; }
 
  private:
   // Asio passes at most this many pieces to the kernel at once.
@@ -158,7 +185,64 @@ class AsioStream final : public Stream {
   // A large write counts as one extra call per this many bytes.
   static constexpr std::size_t bytes_per_call = 64 << 10;
 
+  // Copying fewer bytes costs the reactor about as much as handing them over.
+  static constexpr std::size_t handed_bytes_min = 256 << 10;
+  // The kernel enlarges the socket's buffer to hold this much.
+  static constexpr std::size_t collected_bytes_max = 1 << 20;
+
   int descriptor() { return socket_.native_handle(); }
+  bool is_large(std::size_t bytes) const {
+    return transfer_lane_ != nullptr && bytes >= handed_bytes_min;
+  }
+
+  // Since Linux 4.18, a socket also becomes readable if its window closes before the mark.
+  Result<> wait_for_input(std::size_t bytes, Time deadline) override {
+    TRY(usable());
+    const int wanted = static_cast<int>(std::min(bytes, collected_bytes_max));
+    if (int arrived = 0; ioctl(descriptor(), FIONREAD, &arrived) != 0 || arrived >= wanted)
+      return {};
+
+    set_low_water_mark(wanted);
+    const Result<> ready = wait_until_ready(Socket::wait_read, deadline);
+    if (!closed_) set_low_water_mark(1);
+    return ready.error() == Errc::timed_out ? Result<>() : ready;
+  }
+
+  void set_low_water_mark(int bytes) {
+    setsockopt(descriptor(), SOL_SOCKET, SO_RCVLOWAT, &bytes, sizeof(bytes));
+  }
+
+  /// A connection that has failed is ready, so that the next call reports the failure.
+  Result<> wait_until_ready(Socket::wait_type direction, Time deadline) {
+    for (;;) {
+      Operation operation;
+      socket_.async_wait(direction, operation.callback());
+      const Wake why = wait(operation, deadline);
+      if (closed_) return Error(Errc::closed);
+      if (!operation.aborted()) return {};
+      TRY(to_result(why));
+    }
+  }
+
+  Result<> run(const std::function<void(SocketCalls&)>& transfer) override {
+    return hand_over(transfer);
+  }
+
+  template <class Transfer>
+  Result<> hand_over(const Transfer& transfer) {
+    TRY(usable());
+    DirectSocket socket(descriptor());
+    calls_this_turn_ = 0;
+    ++operations_;
+    const bool has_failed = perform_borrowing(*transfer_lane_, [&] {
+      transfer(socket);
+      return socket.has_failed();
+    });
+    if (has_failed) broken_ = true;
+    if (--operations_ == 0 && closed_) close();
+    if (closed_) return Error(Errc::closed);
+    return {};
+  }
 
   Result<> usable() const {
     TRY(may_suspend());
@@ -205,6 +289,7 @@ class AsioStream final : public Stream {
 
   std::size_t note_written(std::size_t count, std::size_t asked) {
     may_be_writable_ = count == asked;
+    takes_large_writes_ = is_large(count);
     calls_this_turn_ += static_cast<unsigned>(count / bytes_per_call);
     return count;
   }
@@ -226,24 +311,18 @@ class AsioStream final : public Stream {
     socket_.close(ignored);
   }
 
-  template <class Call>
-  static ssize_t without_interrupts(Call&& call) {
-    for (;;) {
-      const ssize_t result = call();
-      if (result >= 0 || errno != EINTR) return result;
-    }
-  }
-
   // These members never change.
   Socket socket_;
   const Endpoint local_;
   const Endpoint peer_;
+  FileLane* const transfer_lane_;
   // These members change, and exist only in memory.
   bool closed_ = false;
   bool broken_ = false;
   bool write_ended_ = false;
   bool may_hold_data_ = true;
   bool may_be_writable_ = true;
+  bool takes_large_writes_ = false;  // Whether the socket had much room at the last write.
   unsigned calls_this_turn_ = 0;
   unsigned operations_ = 0;  // The number of operations in flight.
 };

@@ -14,6 +14,8 @@
 
 namespace faultline {
 
+class FileLane;
+
 class Reactor {
  public:
   virtual ~Reactor() = default;
@@ -28,6 +30,8 @@ class Reactor {
   /// Makes run() call `on_wake` at least once. May be called from any thread.
   virtual void wake_from_any_thread() = 0;
   virtual void set_on_wake(std::function<void()> on_wake) = 0;
+  /// Lets the streams that are opened from now on make their large transfers in `lane`.
+  virtual void set_transfer_lane(FileLane& lane) = 0;
 
   /// Errors: address_in_use, and the other errors of endpoint_error().
   virtual Result<std::unique_ptr<Listener>> listen(const SocketAddress& address) = 0;

@@ -184,7 +184,7 @@ Result<std::string> RealDisk::checked(std::string_view path, bool may_be_root) c
 
 Result<std::unique_ptr<File>> RealDisk::open(std::string_view path, OpenMode mode, Time deadline) {
   const auto work = [root = root_, name = TRY(checked(path)), directory = directory_, mode,
-                     &lanes = lanes_]() -> Result<std::unique_ptr<File>> {
+                     &lanes = lanes_]() -> Result<std::unique_ptr<RealFile>> {
     // Without O_NONBLOCK, opening a FIFO would wait for a writer. It has no effect on a file.
     const int flags = flags_of(mode) | O_CLOEXEC | O_NONBLOCK;
     const int number =
@@ -200,7 +200,9 @@ Result<std::unique_ptr<File>> RealDisk::open(std::string_view path, OpenMode mod
     return std::make_unique<RealFile>(std::move(descriptor), lanes, directory + "/" + name,
                                       status.st_ino);
   };
-  return perform_opening(lanes_.changes, deadline, work);
+  std::unique_ptr<RealFile> file = TRY(perform_opening(lanes_.names, deadline, work));
+  TRY(file->wait_for_changes(deadline));
+  return file;
 }
 
 Result<> RealDisk::rename(std::string_view from, std::string_view to, Time deadline) {
@@ -210,7 +212,7 @@ Result<> RealDisk::rename(std::string_view from, std::string_view to, Time deadl
       return file_error(errno, "rename", old_name);
     return {};
   };
-  return perform(lanes_.changes, deadline, work);
+  return perform(lanes_.names, deadline, work);
 }
 
 Result<> RealDisk::remove(std::string_view path, Time deadline) {
@@ -227,7 +229,7 @@ Result<> RealDisk::create_directory(std::string_view path, Time deadline) {
       return file_error(errno, "create directory", name);
     return {};
   };
-  return perform(lanes_.changes, deadline, work);
+  return perform(lanes_.names, deadline, work);
 }
 
 Result<> RealDisk::remove_directory(std::string_view path, Time deadline) {
@@ -240,7 +242,7 @@ Result<> RealDisk::remove_directory(std::string_view path, Time deadline) {
 }
 
 Result<std::vector<DirectoryEntry>> RealDisk::list(std::string_view path, Time deadline) {
-  return perform_opening(lanes_.changes, deadline, [root = root_, name = TRY(checked(path, true))] {
+  return perform_opening(lanes_.names, deadline, [root = root_, name = TRY(checked(path, true))] {
     return list_now(root, name);
   });
 }

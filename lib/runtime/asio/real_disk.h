@@ -1,7 +1,8 @@
 // RealDisk gives access to the machine's files below one data directory.
 //
-// There are four lanes (file_lane.h), so that no kind of work waits for another:
-// - Changes run in the order in which they were requested.
+// Each kind of work has its own lane (file_lane.h), so that none waits for another:
+// - Calls that open, create or rename run in the order in which they were requested.
+// - Writes and truncations run in that order for each file (write_lanes.h).
 // - Syncs are grouped by file.
 // - Reads use a lane if they miss the page cache.
 // - Removals are separate, because they can take a millisecond per megabyte.
@@ -15,25 +16,28 @@
 #include <utility>
 
 #include "runtime/asio/file_lane.h"
+#include "runtime/asio/write_lanes.h"
 #include "runtime/disk.h"
 
 namespace faultline {
 
 struct DiskLanes {
-  // Changes have one thread, so that a later write to the same offset cannot overtake a write whose
-  // caller has timed out. Reads have enough threads to keep a device's queue busy. Syncs have more
-  // threads, because every log syncs separately and a sync spends its milliseconds only waiting.
-  // Removals have two threads, so that one huge file does not delay the others.
-  DiskLanes(Completions& completions_of_all, Duration delay_of_syncs)
+  // Names have one thread, so that no call overtakes one whose caller has timed out. Reads have
+  // enough threads to keep a device's queue busy. Syncs have more threads, because every log syncs
+  // separately and a sync spends its milliseconds only waiting. Removals have two threads, so that
+  // one huge file does not delay the others.
+  DiskLanes(Completions& completions_of_all, Duration delay_of_syncs, std::size_t write_threads)
       : sync_delay(delay_of_syncs),
         completions(completions_of_all),
-        changes(completions, 1),
+        names(completions, 1),
+        writes(completions, write_threads),
         syncs(completions, 16),
         reads(completions, 4),
         removals(completions, 2) {}
   // Requires: no fiber is left.
   ~DiskLanes() {
-    changes.stop();
+    names.stop();
+    writes.stop();
     syncs.stop();
     reads.stop();
     // This call destroys the tasks that no fiber waits for. Destroying the last task of a file
@@ -44,7 +48,8 @@ struct DiskLanes {
 
   const Duration sync_delay;  // The lane's thread sleeps this long before each sync.
   Completions& completions;
-  FileLane changes;
+  FileLane names;
+  WriteLanes writes;
   FileLane syncs;
   FileLane reads;
   FileLane removals;
@@ -63,30 +68,10 @@ class Descriptor {
   int number() const { return number_; }
   const std::string& path() const { return path_; }
 
-  /// Counts a change of this file while it is queued or running in a lane, so that no later change
-  /// overtakes it. Use it only on the reactor's thread, which creates and destroys tasks.
-  class Change {
-   public:
-    explicit Change(std::shared_ptr<Descriptor> of) : of_(std::move(of)) { ++of_->changes_; }
-    ~Change() {
-      if (of_ != nullptr) --of_->changes_;
-    }
-    Change(Change&&) = default;
-    Change(const Change&) = delete;
-    Change& operator=(Change&&) = delete;
-
-    const Descriptor& file() const { return *of_; }
-
-   private:
-    std::shared_ptr<Descriptor> of_;
-  };
-  bool has_changes() const { return changes_ > 0; }
-
  private:
   const int number_;
   const std::string path_;
   FileLane& removals_;
-  int changes_ = 0;
 };
 
 class RealDisk final : public Disk {

@@ -156,15 +156,15 @@ Result<> RealFile::write_at(std::uint64_t offset, std::span<const Slice> pieces,
 
   std::size_t bytes = 0;
   for (const Slice& piece : pieces) bytes += piece.size();
-  if (bytes <= largest_immediate_write && !descriptor_->has_changes())
+  if (bytes <= largest_immediate_write && !lanes_.writes.has_changes(inode_))
     return write_pieces(*descriptor_, offset, pieces);
 
   std::vector<Slice> kept(pieces.begin(), pieces.end());
-  return perform(lanes_.changes, deadline,
-                 [change = Descriptor::Change(descriptor_), offset, bytes, kept = std::move(kept)] {
-                   allocate_for_write(change.file(), offset, bytes);
-                   return write_pieces(change.file(), offset, kept);
-                 });
+  return lanes_.writes.change(inode_, bytes, deadline,
+                              [descriptor = descriptor_, offset, bytes, kept = std::move(kept)] {
+                                allocate_for_write(*descriptor, offset, bytes);
+                                return write_pieces(*descriptor, offset, kept);
+                              });
 }
 
 Result<> RealFile::sync(Time deadline) {
@@ -187,25 +187,28 @@ Result<> RealFile::sync(Time deadline) {
 }
 
 Result<> RealFile::truncate(std::uint64_t size, Time deadline) {
-  return perform(lanes_.changes, deadline,
-                 [change = Descriptor::Change(descriptor_), size]() -> Result<> {
-                   while (ftruncate(change.file().number(), static_cast<off_t>(size)) != 0) {
-                     if (errno != EINTR) return file_error(errno, "truncate", change.file().path());
-                   }
-                   return {};
-                 });
+  return lanes_.writes.change(inode_, 0, deadline, [descriptor = descriptor_, size]() -> Result<> {
+    while (ftruncate(descriptor->number(), static_cast<off_t>(size)) != 0) {
+      if (errno != EINTR) return file_error(errno, "truncate", descriptor->path());
+    }
+    return {};
+  });
 }
 
 // Where the file system cannot allocate, the C library writes a byte into each block.
 Result<> RealFile::allocate(std::uint64_t size, Time deadline) {
-  return perform(lanes_.changes, deadline,
-                 [change = Descriptor::Change(descriptor_), size]() -> Result<> {
-                   int failure = size == 0 ? 0 : EINTR;
-                   while (failure == EINTR)
-                     failure = posix_fallocate(change.file().number(), 0, static_cast<off_t>(size));
-                   if (failure != 0) return file_error(failure, "allocate", change.file().path());
-                   return {};
-                 });
+  return lanes_.writes.change(inode_, 0, deadline, [descriptor = descriptor_, size]() -> Result<> {
+    int failure = size == 0 ? 0 : EINTR;
+    while (failure == EINTR)
+      failure = posix_fallocate(descriptor->number(), 0, static_cast<off_t>(size));
+    if (failure != 0) return file_error(failure, "allocate", descriptor->path());
+    return {};
+  });
+}
+
+Result<> RealFile::wait_for_changes(Time deadline) {
+  if (!lanes_.writes.has_changes(inode_)) return {};
+  return lanes_.writes.change(inode_, 0, deadline, [] { return Result<>(); });
 }
 
 // The check requests only the inode. Querying timestamps would make Linux update them at the next

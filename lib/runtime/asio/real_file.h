@@ -30,6 +30,10 @@ class RealFile final : public File {
   Result<> check_in_place() override;
   bool has_other_name() override;
 
+  /// Suspends until the file's earlier changes have ended, also those of a File that was closed
+  /// after a timeout. Errors: timed_out, cancelled.
+  Result<> wait_for_changes(Time deadline);
+
  private:
   // Shared with the tasks that this file has in the lanes, which may outlive it.
   const std::shared_ptr<Descriptor> descriptor_;

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <ctime>
-#include <memory>
-#include <utility>
 
 #include "runtime/asio/real_clock.h"
 
@@ -62,20 +60,21 @@ Result<> RealJobs::Pool::run(Job& job, Duration expected) {
     job.run();
     return thread_processor_time() - before;
   };
-  auto task = std::make_unique<detail::WorkTask<decltype(timed)>>(timed);
-  auto& submitted = *task;
-  submitted.waiter = &fiber;
-  const detail::TaskWaiter waiter{&submitted};
-  lane_.submit(std::move(task));
-  while (!submitted.done) park_uncancellable();
+  const Duration took = perform_borrowing(lane_, timed);
 
   release_slot();
-  fiber.add_run_time(submitted.take());
+  fiber.add_run_time(took);
   if (fiber.cancelled()) return Error(Errc::cancelled);
   return {};
 }
 
 Result<> RealJobs::run(Job& job, Duration expected) {
+  if (expected < inline_below_) {
+    maybe_yield_before(expected);
+    if (Fiber::current()->cancelled()) return Error(Errc::cancelled);
+    job.run();
+    return {};
+  }
   return (expected < long_job_time ? short_jobs_ : long_jobs_).run(job, expected);
 }
 

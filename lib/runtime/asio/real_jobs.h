@@ -15,8 +15,11 @@ namespace faultline {
 
 class RealJobs final : public Jobs {
  public:
-  RealJobs(Completions& completions, std::size_t threads)
-      : short_jobs_(completions, threads), long_jobs_(completions, threads) {}
+  /// A job that is expected to take less than `inline_below` runs on its caller's thread.
+  RealJobs(Completions& completions, std::size_t threads, Duration inline_below = {})
+      : inline_below_(inline_below),
+        short_jobs_(completions, threads),
+        long_jobs_(completions, threads) {}
 
   Result<> run(Job& job, Duration expected) override;
 
@@ -36,6 +39,7 @@ class RealJobs final : public Jobs {
     std::multimap<Time, Event*> waiting_;  // The first gets the next free slot.
   };
 
+  const Duration inline_below_;
   Pool short_jobs_;
   Pool long_jobs_;
 };

@@ -11,6 +11,7 @@
 #include "base/check.h"
 #include "runtime/asio/file_lane.h"
 #include "runtime/asio/posix_error.h"
+#include "runtime/asio/processors.h"
 #include "runtime/asio/reactor.h"
 #include "runtime/asio/real_clock.h"
 #include "runtime/asio/real_disk.h"
@@ -48,6 +49,7 @@ Result<std::uint64_t> random_seed() {
 
 // The parts are listed in order of construction. Each part uses only the parts before it.
 struct RealWorld::Parts {
+  ThreadLimits threads{};
   std::unique_ptr<FiberStackPool> stacks;
   std::unique_ptr<Reactor> reactor;
   std::unique_ptr<RealTrace> trace;
@@ -58,6 +60,7 @@ struct RealWorld::Parts {
   std::unique_ptr<DiskLanes> lanes;
   std::vector<std::unique_ptr<RealDisk>> further_disks;
   std::vector<std::unique_ptr<DiskLanes>> further_lanes;
+  std::unique_ptr<FileLane> transfers;
   std::unique_ptr<RealNetwork> network;
   std::unique_ptr<RealJobs> jobs;
   RealClock clock;
@@ -71,9 +74,14 @@ RealWorld::RealWorld(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
 RealWorld::~RealWorld() = default;
 
 Result<std::unique_ptr<RealWorld>> RealWorld::open(RealOptions options) {
+  return open(std::move(options), usable_processors());
+}
+
+Result<std::unique_ptr<RealWorld>> RealWorld::open(RealOptions options, std::size_t processors) {
   ENSURE(!any_bug_armed());  // Known bugs are for simulated runs only.
   auto parts = std::make_unique<Parts>();
   const std::uint64_t seed = TRY(random_seed());
+  parts->threads = thread_limits(processors);
   parts->stacks = std::make_unique<FiberStackPool>();
   parts->reactor = TRY(open_reactor(options.backend, *parts->stacks));
   parts->trace = TRY(RealTrace::open(options.trace_file, options.trace_level, options.trace_format,
@@ -83,12 +91,17 @@ Result<std::unique_ptr<RealWorld>> RealWorld::open(RealOptions options) {
   parts->completions = std::make_unique<Completions>(
       [reactor = parts->reactor.get()] { reactor->wake_from_any_thread(); });
   parts->reactor->set_on_wake([completions = parts->completions.get()] { completions->deliver(); });
-  parts->lanes = std::make_unique<DiskLanes>(*parts->completions, options.sync_delay);
+  parts->lanes = std::make_unique<DiskLanes>(*parts->completions, options.sync_delay,
+                                             parts->threads.file_writes);
   parts->disk = TRY(RealDisk::open(options.data_directory, *parts->lanes));
+  if (parts->threads.transfers > 0) {
+    parts->transfers = std::make_unique<FileLane>(*parts->completions, parts->threads.transfers);
+    parts->reactor->set_transfer_lane(*parts->transfers);
+  }
   parts->network = std::make_unique<RealNetwork>(*parts->reactor, *parts->completions, parts->clock,
                                                  *parts->trace);
-  parts->jobs =
-      std::make_unique<RealJobs>(*parts->completions, std::thread::hardware_concurrency());
+  parts->jobs = std::make_unique<RealJobs>(*parts->completions, parts->threads.jobs,
+                                           parts->threads.inline_jobs_below);
 
   parts->env = std::make_unique<Env>(Env{parts->clock, *parts->network, *parts->disk,
                                          RandomSource(seed), parts->reactor->tasks(), *parts->trace,
@@ -99,7 +112,8 @@ Result<std::unique_ptr<RealWorld>> RealWorld::open(RealOptions options) {
 Env& RealWorld::env() { return *parts_->env; }
 
 Result<Disk*> RealWorld::open_disk(const std::string& directory) {
-  auto lanes = std::make_unique<DiskLanes>(*parts_->completions, parts_->lanes->sync_delay);
+  auto lanes = std::make_unique<DiskLanes>(*parts_->completions, parts_->lanes->sync_delay,
+                                           parts_->threads.file_writes);
   parts_->further_disks.push_back(TRY(RealDisk::open(directory, *lanes)));
   parts_->further_lanes.push_back(std::move(lanes));
   return static_cast<Disk*>(parts_->further_disks.back().get());

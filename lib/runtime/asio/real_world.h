@@ -1,14 +1,15 @@
 // RealWorld provides an Env that uses Boost.Asio's sockets, POSIX files and the machine's clocks.
 //
-// One thread runs the reactor and all fibers; file work goes to threads of its own (file_lane.h),
-// so that neither a slow disk nor the removal of a large file holds up the network. The reactor is
-// io_uring where the kernel has it and epoll elsewhere, chosen when the world is opened:
+// One thread runs the reactor and all fibers. File work, jobs and large transfers go to threads of
+// their own (file_lane.h), so that neither a slow disk nor a busy peer holds up the others. The
+// reactor is io_uring where the kernel has it and epoll elsewhere, chosen when the world is opened:
 // docs/internals/design/runtime.md#the-real-backend.
 //
 // Several worlds may live in one process. This header names neither Asio nor io_uring, so that its
 // users compile quickly.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -48,6 +49,8 @@ class RealWorld {
   /// Errors: unsupported (the requested backend is not available), or an error from opening the
   /// data directory or the trace file.
   static Result<std::unique_ptr<RealWorld>> open(RealOptions options);
+  /// Has threads for so many processors, instead of those that the process may use.
+  static Result<std::unique_ptr<RealWorld>> open(RealOptions options, std::size_t processors);
   ~RealWorld();
   RealWorld(const RealWorld&) = delete;
   RealWorld& operator=(const RealWorld&) = delete;

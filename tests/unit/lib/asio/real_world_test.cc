@@ -22,26 +22,7 @@ using namespace faultline;
 
 namespace {
 
-struct TemporaryDirectory {
-  TemporaryDirectory() {
-    std::string pattern =
-        (std::filesystem::temp_directory_path() / "faultline-asio-XXXXXX").string();
-    REQUIRE(mkdtemp(pattern.data()) != nullptr);
-    path = pattern;
-  }
-  ~TemporaryDirectory() {
-    std::error_code ignored;
-    std::filesystem::remove_all(path, ignored);
-  }
-  std::string path;
-};
-
-const std::vector<IoBackend> backends = [] {
-  std::vector<IoBackend> list{IoBackend::epoll};
-  if (RealWorld::open({IoBackend::uring, "", TraceLevel::error, ""}).has_value())
-    list.push_back(IoBackend::uring);
-  return list;
-}();
+const std::vector<IoBackend> backends = available_backends();
 
 template <class Body>
 void over_each_backend(Body&& body) {
