@@ -7,6 +7,9 @@
 // Once a record is encrypted, it must be sent. If a write reaches its deadline first, it still
 // reports the records as written, and a background fiber sends the rest. The next write waits for
 // that fiber.
+//
+// A large read or write runs on another thread, with its calls on the socket, if the inner stream
+// has Transfers. The other direction waits meanwhile.
 #pragma once
 
 #include <functional>
@@ -52,6 +55,7 @@ class TlsStream final : public Stream {
   /// records, that counts as a normal end. Many clients send no close_notify, and our protocols
   /// detect a truncated frame.
   Result<std::size_t> read_some(MutableBytes buffer, Time deadline) override;
+  Result<std::size_t> read_announced(MutableBytes buffer, Time deadline) override;
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time deadline) override;
   Result<> shutdown_write() override;
   void reset() override;
@@ -65,8 +69,9 @@ class TlsStream final : public Stream {
   Result<> exchange(Time deadline, const Charge& charge);
   Result<> name_client();
   Result<> usable() const;
-  Result<std::size_t> decrypt(MutableBytes buffer);
-  Result<std::size_t> encrypt(std::span<const Bytes> pieces);
+  bool hands_over(std::size_t bytes) const;
+  Result<std::size_t> read_records(MutableBytes buffer, bool elsewhere);
+  Result<std::size_t> write_records(std::span<const Bytes> pieces);
   Error broken(const std::string& why);
 
   // These members never change.

@@ -8,25 +8,47 @@
 
 namespace faultline::tls {
 
+std::size_t Wire::Run::take(MutableBytes into) {
+  const std::size_t count = std::min(into.size(), rest().size());
+  if (count == 0) return 0;
+  std::memcpy(into.data(), rest().data(), count);
+  begin += count;
+  if (rest().empty()) *this = {};
+  return count;
+}
+
+void Wire::Run::reserve(std::size_t bytes) {
+  if (end + bytes <= buffer.size()) return;
+  Buffer larger(2 * end + bytes);
+  if (end > 0) std::memcpy(larger.data(), buffer.data(), end);
+  buffer = std::move(larger);
+}
+
+void Wire::Run::append(Bytes bytes) {
+  if (bytes.empty()) return;
+  reserve(bytes.size());
+  std::memcpy(buffer.data() + end, bytes.data(), bytes.size());
+  end += bytes.size();
+}
+
 BIO* Wire::make_bio() {
   static const BIO_METHOD* const method = [] {
     BIO_METHOD* const made = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "wire");
     BIO_meth_set_read_ex(made, [](BIO* bio, char* data, std::size_t size, std::size_t* count) {
       *count = static_cast<Wire*>(BIO_get_data(bio))
-                   ->take_input({reinterpret_cast<std::uint8_t*>(data), size});
+                   ->bio_input_->take({reinterpret_cast<std::uint8_t*>(data), size});
       BIO_clear_retry_flags(bio);
       if (*count == 0) BIO_set_retry_read(bio);
       return *count > 0 ? 1 : 0;
     });
 
-    BIO_meth_set_write_ex(made,
-                          [](BIO* bio, const char* data, std::size_t size, std::size_t* count) {
-                            Wire& wire = *static_cast<Wire*>(BIO_get_data(bio));
-                            wire.reserve_output(size);
-                            std::memcpy(wire.output_.buffer.data() + wire.output_.end, data, size);
-                            wire.output_.end += * count = size;
-                            return 1;
-                          });
+    BIO_meth_set_write_ex(
+        made, [](BIO* bio, const char* data, std::size_t size, std::size_t* count) {
+          static_cast<Wire*>(BIO_get_data(bio))
+              ->bio_output_->append({reinterpret_cast<const std::uint8_t*>(data), size});
+          *count = size;
+          return 1;
+        });
 
     BIO_meth_set_ctrl(
         made, [](BIO*, int command, long, void*) { return command == BIO_CTRL_FLUSH ? 1L : 0L; });
@@ -57,26 +79,10 @@ Result<bool> Wire::receive_through(MutableBytes scratch, Time deadline) {
   return true;
 }
 
-std::size_t Wire::take_input(MutableBytes buffer) {
-  const std::size_t count = std::min(buffer.size(), input().size());
-  if (count == 0) return 0;
-  std::memcpy(buffer.data(), input().data(), count);
-  input_.begin += count;
-  if (input().empty()) input_ = {};
-  return count;
-}
-
 bool Wire::discard_input(Time deadline) {
   input_ = {};
   const Result<bool> received = receive(4096, deadline);
   return received && *received;
-}
-
-void Wire::reserve_output(std::size_t bytes) {
-  if (output_.end + bytes <= output_.buffer.size()) return;
-  Buffer larger(2 * output_.end + bytes);
-  if (output_.end > 0) std::memcpy(larger.data(), output_.buffer.data(), output_.end);
-  output_.buffer = std::move(larger);
 }
 
 Result<> Wire::wait_until_sent(Time deadline) {
@@ -116,6 +122,32 @@ Result<> Wire::send(Time deadline, bool is_last) {
     static_cast<void>(finish(self->write_output(no_deadline)));
   });
   return {};
+}
+
+Result<> Wire::lend(Direction direction, const std::function<void(SocketCalls&)>& transfer) {
+  ENSURE(direction == Direction::input || !is_sending_);
+  Run substitute;
+  (direction == Direction::input ? bio_output_ : bio_input_) = &substitute;
+  Result<> ran = inner_->transfers()->run(transfer);
+  bio_input_ = &input_;
+  bio_output_ = &output_;
+  output_.append(substitute.rest());
+  return ran;
+}
+
+bool Wire::receive_now(SocketCalls& socket, std::size_t bytes_max) {
+  ENSURE(input().empty());
+  Buffer buffer(bytes_max);
+  const std::size_t count = socket.receive(buffer.bytes());
+  if (count > 0) input_ = {std::move(buffer), 0, count};
+  return count > 0;
+}
+
+bool Wire::send_now(SocketCalls& socket) {
+  output_.begin += socket.send(output_.rest());
+  if (!output_.rest().empty()) return false;
+  output_ = {};
+  return true;
 }
 
 }  // namespace faultline::tls

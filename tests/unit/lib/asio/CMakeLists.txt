@@ -1,1 +1,1 @@
-faultline_test(asio DEPS asio)
+faultline_test(asio DEPS asio tls)
