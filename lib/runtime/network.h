@@ -32,17 +32,17 @@ class SocketCalls {
 
 /// Lets a layer above a stream, such as TLS, move many bytes on another thread. Only the stream's
 /// reader may wait for input or receive, and only its writer may send.
-class Transfers {
+class TransferThreads {
  public:
-  virtual ~Transfers() = default;
+  virtual ~TransferThreads() = default;
 
   /// Suspends until `bytes` can be read, the connection can buffer no more, it has ended, or the
   /// deadline has come. Errors: connection_reset, closed, cancelled.
   virtual Result<> wait_for_input(std::size_t bytes, Time deadline) = 0;
 
   /// Suspends until `transfer` has run on another thread, even if the fiber is cancelled meanwhile.
-  /// So unlike a job, it may use its caller's memory. It must be short, and must touch nothing that
-  /// another fiber may use.
+  /// It counts as the fiber's run time. It must be short, and must touch nothing that another fiber
+  /// may use.
   /// Errors: closed; connection_reset or cancelled, if `transfer` has not run.
   virtual Result<> run(const std::function<void(SocketCalls&)>& transfer) = 0;
 };
@@ -87,7 +87,7 @@ class Stream {
   }
 
   /// Returns null if no other thread can serve this stream. The result lives as long as the stream.
-  virtual Transfers* transfers() { return nullptr; }
+  virtual TransferThreads* transfers() { return nullptr; }
 };
 
 class Listener {

@@ -9,7 +9,7 @@
 // that fiber.
 //
 // A large read or write runs on another thread, with its calls on the socket, if the inner stream
-// has Transfers. The other direction waits meanwhile.
+// has TransferThreads. The other direction waits meanwhile.
 #pragma once
 
 #include <functional>

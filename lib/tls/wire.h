@@ -55,7 +55,7 @@ class Wire : public std::enable_shared_from_this<Wire> {
   /// Runs `transfer` on another thread, which may call OpenSSL and use the buffer of `direction`.
   /// Requires: the caller holds the session's lock; inner().transfers() is not null; for output,
   /// none is being sent.
-  /// Errors: as Transfers::run().
+  /// Errors: as TransferThreads::run().
   Result<> lend(Direction direction, const std::function<void(SocketCalls&)>& transfer);
   /// These are for a transfer. They return whether input has come, and whether all output has gone.
   bool receive_now(SocketCalls& socket, std::size_t bytes_max);

@@ -49,7 +49,7 @@ inline Result<> may_suspend() {
   return {};
 }
 
-class AsioStream final : public Stream, private Transfers {
+class AsioStream final : public Stream, private TransferThreads {
  public:
   /// If `transfer_lane` is null, all calls run on the reactor's thread.
   AsioStream(Socket socket, Endpoint local, Endpoint peer, FileLane* transfer_lane)
@@ -140,7 +140,7 @@ class AsioStream final : public Stream, private Transfers {
 
   const Endpoint& local() const override { return local_; }
   const Endpoint& peer() const override { return peer_; }
-  Transfers* transfers() override { return transfer_lane_ != nullptr ? this : nullptr; }
+  TransferThreads* transfers() override { return transfer_lane_ != nullptr ? this : nullptr; }
 
  private:
   // Asio passes at most this many pieces to the kernel at once.
@@ -234,11 +234,8 @@ class AsioStream final : public Stream, private Transfers {
     DirectSocket socket(descriptor());
     calls_this_turn_ = 0;
     ++operations_;
-    const bool has_failed = perform_borrowing(*transfer_lane_, [&] {
-      transfer(socket);
-      return socket.has_failed();
-    });
-    if (has_failed) broken_ = true;
+    perform_borrowing(*transfer_lane_, [&] { transfer(socket); });
+    if (socket.has_failed()) broken_ = true;
     if (--operations_ == 0 && closed_) close();
     if (closed_) return Error(Errc::closed);
     return {};

@@ -4,6 +4,7 @@
 #include "runtime/asio/file_lane.h"
 
 #include <algorithm>
+#include <ctime>
 
 namespace faultline {
 namespace {
@@ -12,6 +13,12 @@ namespace {
 // costs two thread switches, which is more than a small write. The limit keeps the first of many
 // large writes from waiting for the last.
 constexpr std::size_t tasks_at_once = 16;
+
+Duration thread_processor_time() {
+  timespec time{};
+  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
+  return std::chrono::seconds(time.tv_sec) + Duration(time.tv_nsec);
+}
 
 }  // namespace
 
@@ -142,6 +149,24 @@ void FileLane::work(Worker& self) {
     lock.lock();
     if (key != nullptr) std::erase(running_keys_, key);
   }
+}
+
+void perform_borrowing(FileLane& lane, const std::function<void()>& work) {
+  Fiber* fiber = Fiber::current();
+  ENSURE(fiber != nullptr);
+  const auto timed = [&work] {
+    const Duration before = thread_processor_time();
+    work();
+    return thread_processor_time() - before;
+  };
+  auto task = std::make_unique<detail::WorkTask<decltype(timed)>>(timed);
+  task->waiter = fiber;
+  const detail::TaskWaiter waiter{task.get()};
+  auto& submitted = *task;
+  lane.submit(std::move(task));
+
+  while (!submitted.done) park_uncancellable();
+  fiber->add_run_time(submitted.take());
 }
 
 }  // namespace faultline

@@ -161,19 +161,9 @@ auto perform(FileLane& lane, Time deadline, Work work, const void* group_key = n
 }
 
 /// Suspends until `work()` has run on a lane's thread, even if the fiber is cancelled. So `work`
-/// may use its caller's memory. No task of that lane may wait for a disk or a peer.
-template <class Work>
-auto perform_borrowing(FileLane& lane, Work work) -> std::invoke_result_t<Work&> {
-  auto task = std::make_unique<detail::WorkTask<Work>>(std::move(work));
-  task->waiter = Fiber::current();
-  ENSURE(task->waiter != nullptr);
-  const detail::TaskWaiter waiter{task.get()};
-  auto& submitted = *task;
-  lane.submit(std::move(task));
-
-  while (!submitted.done) park_uncancellable();
-  return submitted.take();
-}
+/// may use its caller's memory. Its processor time counts as the fiber's run time.
+/// Requires: no task of that lane waits for a disk or a peer.
+void perform_borrowing(FileLane& lane, const std::function<void()>& work);
 
 /// Runs `work()` on a lane without waiting for it. May be called from any thread.
 template <class Work>

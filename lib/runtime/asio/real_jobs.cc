@@ -1,7 +1,6 @@
 #include "runtime/asio/real_jobs.h"
 
 #include <algorithm>
-#include <ctime>
 
 #include "runtime/asio/real_clock.h"
 
@@ -13,12 +12,6 @@ constexpr Duration long_job_time = 20ms;
 constexpr std::size_t job_slots_per_thread = 2;
 // Shorter jobs may overtake a job for this many times its expected duration.
 constexpr std::int64_t job_overtaking_factor = 16;
-
-Duration thread_processor_time() {
-  timespec time{};
-  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
-  return std::chrono::seconds(time.tv_sec) + Duration(time.tv_nsec);
-}
 
 }  // namespace
 
@@ -55,15 +48,8 @@ Result<> RealJobs::Pool::run(Job& job, Duration expected) {
   if (fiber.cancelled()) return Error(Errc::cancelled);
   TRY(take_slot(expected));
 
-  const auto timed = [&job] {
-    const Duration before = thread_processor_time();
-    job.run();
-    return thread_processor_time() - before;
-  };
-  const Duration took = perform_borrowing(lane_, timed);
-
+  perform_borrowing(lane_, [&job] { job.run(); });
   release_slot();
-  fiber.add_run_time(took);
   if (fiber.cancelled()) return Error(Errc::cancelled);
   return {};
 }
