@@ -40,6 +40,8 @@ usage: ./dev bench NAME [OPTIONS]
                                   kill, beside Apache Kafka or alone
   bench start [--gigabytes 10]    the bytes and the time of a start with a large log, clean and
                                   after a kill, beside Apache Kafka
+  bench threads [--against FILE]  the busiest thread's and the total processor time for a megabyte,
+                                  plain, with zstd and with TLS, beside another build
   bench zookeeper [--alone]       costs, failover and a million znodes, beside Apache ZooKeeper or
                                   alone
   bench hunt [--budget 10m]       seeds and seconds until a blind hunt finds each known bug, by
@@ -99,7 +101,7 @@ cmd_bench() {
     exec "$PYTHON" -B "$ROOT/tests/bench/$1" \
       --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
   fi
-  if [[ ${1:-} == costs || ${1:-} == partitions || ${1:-} == shares || ${1:-} == start ]]; then
+  if [[ ${1:-} =~ ^(costs|partitions|shares|start|threads)$ ]]; then
     need kcat openssl valgrind
     build_program
     exec "$PYTHON" -B "$ROOT/tests/bench/versus" \

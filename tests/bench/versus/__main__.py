@@ -18,6 +18,7 @@ import load
 import partitions
 import shares
 import start
+import threads
 from clusters import Failed, Faultline, Kafka
 from confluent_kafka import libversion
 from measurements import table
@@ -104,7 +105,16 @@ def parse_options():
     parser = argparse.ArgumentParser(prog="./dev bench", description=__doc__)
     parser.add_argument(
         "name",
-        choices=["versus", "cluster", "coordinators", "costs", "partitions", "shares", "start"],
+        choices=[
+            "versus",
+            "cluster",
+            "coordinators",
+            "costs",
+            "partitions",
+            "shares",
+            "start",
+            "threads",
+        ],
         help="cluster: the measurements of `faultline_bench cluster` first",
     )
     parser.add_argument(
@@ -120,8 +130,10 @@ def parse_options():
     parser.add_argument(
         "--dir",
         default=tempfile.gettempdir(),
-        help="partitions, start: where the brokers keep their logs",
+        help="partitions, start, threads: where the brokers keep their logs",
     )
+    parser.add_argument("--against", metavar="PROGRAM", help="threads: another build to measure")
+    parser.add_argument("--runs", type=int, default=8, help="threads: the runs of each load (8)")
     parser.add_argument(
         "--kills",
         type=int,
@@ -129,15 +141,19 @@ def parse_options():
         help="how often a leader is killed (20; one of Kafka at most twice; shares: at most 5)",
     )
     parser.add_argument(
-        "--records", type=int, default=100_000, help="shares: the records of one run (100000)"
+        "--records",
+        type=int,
+        default=100_000,
+        help="shares, threads: the records of one run (100000)",
     )
     parser.add_argument(
         "--gigabytes", type=float, default=10, help="start: the size of the log (10)"
     )
     parser.add_argument("--json", action="store_true", help="print the measurements as JSON")
     options = parser.parse_args()
-    if options.kills < 1:
-        parser.error("--kills must be at least 1")
+    for name in ("kills", "records", "runs"):
+        if getattr(options, name) < 1:
+            parser.error(f"--{name} must be at least 1")
     if options.gigabytes <= 0:
         parser.error("--gigabytes must be above 0")
     return options
@@ -155,6 +171,7 @@ def main():
         "partitions": partitions.measure,
         "shares": shares.compare,
         "start": start.compare,
+        "threads": threads.compare,
     }
     measurements, notes = benchmarks.get(options.name, compare)(options)
     if options.json:
@@ -163,7 +180,8 @@ def main():
         result["notes"] += notes
         print(json.dumps(result))
     else:
-        print(table(measurements), *notes, sep="\n")
+        peer = "other build" if options.name == "threads" else "Apache Kafka"
+        print(table(measurements, peer), *notes, sep="\n")
 
 
 if __name__ == "__main__":
