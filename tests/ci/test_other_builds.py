@@ -3,8 +3,11 @@ shards, and a run that is resumed leaves out those that have passed."""
 
 import concurrent.futures
 import os
+import pathlib
+import shutil
 
 import pytest
+from secure_drill import secure_drill
 
 from support.program import BUILD, FAULTLINE, ROOT, build_description, dev, faultline
 
@@ -45,6 +48,37 @@ def test_unit_tests_and_fuzzers_with_address_sanitizer_and_ubsan():
 @pytest.mark.compiles
 def test_the_real_backend_with_thread_sanitizer():
     dev_as_ci("test", "--preset", "tsan", "--only", ",".join(THREADED))
+
+
+def drill_without_races(program, folder, monkeypatch):
+    options = f"log_path={folder}/race:external_symbolizer_path={shutil.which('addr2line')}"
+    monkeypatch.setenv("TSAN_OPTIONS", options)
+    try:
+        with secure_drill(folder / "report", program) as drill:
+            drill.wait_for_bursts(6)
+            drill.cluster.run("restart", "1")
+            drill.cluster.run("kill", "2")
+            drill.wait_for_bursts(3)
+            drill.cluster.run("restart", "2")
+            for node in drill.cluster.status["nodes"]:
+                process = pathlib.Path(f"/proc/{node['pid']}")
+                assert (process / "exe").samefile(program)
+                assert options in (process / "environ").read_text()
+    finally:
+        races = "".join(report.read_text() for report in folder.glob("race.*"))
+        assert not races, races
+
+
+@pytest.mark.compiles
+@pytest.mark.needs("addr2line")
+def test_a_cluster_under_load_with_thread_sanitizer(folder, monkeypatch):
+    """It makes a light build in large units, of the program alone, so that it fits into a shard."""
+    build = ROOT / "build/tsan-cluster"
+    settings = "LIGHT=ON", "UNITS=large", "APP=OFF", "TESTS=OFF"
+    cmake = {"program": [build_description()["cmake"]], "cwd": ROOT, "timeout": 3000}
+    faultline("--preset", "tsan", "-B", build, *(f"-DFAULTLINE_{s}" for s in settings), **cmake)
+    faultline("--build", build, "-j", os.process_cpu_count(), "-t", "faultline", **cmake)
+    drill_without_races(build / "cli/faultline", folder, monkeypatch)
 
 
 @pytest.mark.compiles
