@@ -37,7 +37,8 @@ constexpr ValueForm principals_form{
         return principal.empty() || principal.find(':') != std::string_view::npos;
       });
     }};
-constexpr std::string_view no_pools = "One thread serves all requests and replicas.";
+constexpr std::string_view no_pools =
+    "One thread holds all state. The number of other threads follows the usable processors.";
 
 constexpr std::array<std::string_view, 4> roles{"broker,controller", "controller,broker", "broker",
                                                 "controller"};
