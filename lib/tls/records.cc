@@ -93,10 +93,20 @@ Processed encrypt(SSL* session, Wire& wire, Plaintext& text) {
 }
 
 Processed encrypt_and_send(SSL* session, Wire& wire, Plaintext& text, SocketCalls& socket) {
+  // Each call on the socket may wake a thread, which costs as much as encrypting tens of kilobytes.
+  constexpr std::size_t runs_per_call = 4;
+  const std::size_t runs = std::min(runs_per_call, (text.size() / call_bytes_max) + 1);
+  wire.reserve_output(runs * with_overhead(call_bytes_max));
+
   Processed all;
   do {
-    Processed more = encrypt(session, wire, text);
-    all = {all.bytes + more.bytes, std::move(more.failure)};
+    for (std::size_t i = 0; i < runs && text.size() > 0 && !all.failure; ++i) {
+      // OpenSSL frees its buffer after each record, which only the last ones need to do.
+      if (text.size() > call_bytes_max) SSL_clear_mode(session, SSL_MODE_RELEASE_BUFFERS);
+      Processed more = encrypt(session, wire, text);
+      SSL_set_mode(session, SSL_MODE_RELEASE_BUFFERS);
+      all = {all.bytes + more.bytes, std::move(more.failure)};
+    }
   } while (!all.failure && wire.send_now(socket) && text.size() > 0);
   return all;
 }

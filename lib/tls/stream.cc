@@ -111,8 +111,6 @@ Result<std::size_t> TlsStream::read_some(MutableBytes buffer, Time deadline) {
 }
 
 Result<std::size_t> TlsStream::read_announced(MutableBytes buffer, Time deadline) {
-  if (is_plaintext_ && wire_->input().empty())
-    return wire_->inner().read_announced(buffer, deadline);
   if (is_plaintext_ || !hands_over(buffer.size())) return read_some(buffer, deadline);
   TRY(usable());
 

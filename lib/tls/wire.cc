@@ -132,6 +132,7 @@ Result<> Wire::lend(Direction direction, const std::function<void(SocketCalls&)>
   bio_input_ = &input_;
   bio_output_ = &output_;
   output_.append(substitute.rest());
+  if (output_.end == 0) output_ = {};
   return ran;
 }
 
@@ -146,7 +147,7 @@ bool Wire::receive_now(SocketCalls& socket, std::size_t bytes_max) {
 bool Wire::send_now(SocketCalls& socket) {
   output_.begin += socket.send(output_.rest());
   if (!output_.rest().empty()) return false;
-  output_ = {};
+  output_.begin = output_.end = 0;  // The transfer fills the buffer again.
   return true;
 }
 

@@ -4,8 +4,8 @@
 // bypass the reactor. This attempt is skipped if the previous call drained or filled the socket, so
 // that request-response traffic wastes no system calls.
 //
-// Large transfers run on the threads of a lane, which make only calls that do not block. All
-// waiting stays with the reactor. Before a large read, SO_RCVLOWAT lets the kernel collect the
+// TLS runs its large transfers on the threads of a lane, which make only calls that do not block.
+// All waiting stays with the reactor. Before a large read, SO_RCVLOWAT lets the kernel collect the
 // bytes, so that one hand-over moves them all.
 //
 // Asio can only cancel all operations of a socket, reads and writes together. An operation that is
@@ -87,27 +87,11 @@ class AsioStream final : public Stream, private TransferThreads {
     }
   }
 
-  Result<std::size_t> read_announced(MutableBytes buffer, Time deadline) override {
-    if (is_large(buffer.size())) {
-      TRY(wait_for_input(buffer.size(), deadline));
-      std::size_t count = 0;
-      TRY(hand_over([&](DirectSocket& socket) { count = socket.receive(buffer); }));
-      if (count > 0) return note_read(count, buffer.size());
-    }
-    return read_some(buffer, deadline);
-  }
-
   Result<std::size_t> write_some(std::span<const Bytes> pieces, Time deadline) override {
     TRY(usable());
     if (write_ended_) return Error(Errc::closed);
     Gather gather(pieces);
-    if (is_large(gather.bytes) && (may_be_writable_ || takes_large_writes_)) {
-      if (!may_be_writable_) TRY(wait_until_ready(Socket::wait_write, deadline));
-      std::size_t count = 0;
-      TRY(hand_over([&](DirectSocket& socket) { count = socket.send(gather.message); }));
-      if (count > 0) return note_written(count, gather.bytes);
-      TRY(usable());
-    } else if (may_be_writable_) {
+    if (may_be_writable_) {
       TRY(let_others_run());
       const ssize_t count = send_now(descriptor(), gather.message);
       if (count >= 0) return note_written(static_cast<std::size_t>(count), gather.bytes);
@@ -185,15 +169,10 @@ class AsioStream final : public Stream, private TransferThreads {
   // A large write counts as one extra call per this many bytes.
   static constexpr std::size_t bytes_per_call = 64 << 10;
 
-  // Copying fewer bytes costs the reactor about as much as handing them over.
-  static constexpr std::size_t handed_bytes_min = 256 << 10;
   // The kernel enlarges the socket's buffer to hold this much.
   static constexpr std::size_t collected_bytes_max = 1 << 20;
 
   int descriptor() { return socket_.native_handle(); }
-  bool is_large(std::size_t bytes) const {
-    return transfer_lane_ != nullptr && bytes >= handed_bytes_min;
-  }
 
   // Since Linux 4.18, a socket also becomes readable if its window closes before the mark.
   Result<> wait_for_input(std::size_t bytes, Time deadline) override {
@@ -203,7 +182,7 @@ class AsioStream final : public Stream, private TransferThreads {
       return {};
 
     set_low_water_mark(wanted);
-    const Result<> ready = wait_until_ready(Socket::wait_read, deadline);
+    const Result<> ready = wait_until_readable(deadline);
     if (!closed_) set_low_water_mark(1);
     return ready.error() == Errc::timed_out ? Result<>() : ready;
   }
@@ -212,11 +191,11 @@ class AsioStream final : public Stream, private TransferThreads {
     setsockopt(descriptor(), SOL_SOCKET, SO_RCVLOWAT, &bytes, sizeof(bytes));
   }
 
-  /// A connection that has failed is ready, so that the next call reports the failure.
-  Result<> wait_until_ready(Socket::wait_type direction, Time deadline) {
+  /// A connection that has failed is readable, so that the next call reports the failure.
+  Result<> wait_until_readable(Time deadline) {
     for (;;) {
       Operation operation;
-      socket_.async_wait(direction, operation.callback());
+      socket_.async_wait(Socket::wait_read, operation.callback());
       const Wake why = wait(operation, deadline);
       if (closed_) return Error(Errc::closed);
       if (!operation.aborted()) return {};
@@ -225,11 +204,6 @@ class AsioStream final : public Stream, private TransferThreads {
   }
 
   Result<> run(const std::function<void(SocketCalls&)>& transfer) override {
-    return hand_over(transfer);
-  }
-
-  template <class Transfer>
-  Result<> hand_over(const Transfer& transfer) {
     TRY(usable());
     DirectSocket socket(descriptor());
     calls_this_turn_ = 0;
@@ -286,7 +260,6 @@ class AsioStream final : public Stream, private TransferThreads {
 
   std::size_t note_written(std::size_t count, std::size_t asked) {
     may_be_writable_ = count == asked;
-    takes_large_writes_ = is_large(count);
     calls_this_turn_ += static_cast<unsigned>(count / bytes_per_call);
     return count;
   }
@@ -319,7 +292,6 @@ class AsioStream final : public Stream, private TransferThreads {
   bool write_ended_ = false;
   bool may_hold_data_ = true;
   bool may_be_writable_ = true;
-  bool takes_large_writes_ = false;  // Whether the socket had much room at the last write.
   unsigned calls_this_turn_ = 0;
   unsigned operations_ = 0;  // The number of operations in flight.
 };

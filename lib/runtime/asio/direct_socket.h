@@ -40,9 +40,8 @@ class DirectSocket final : public SocketCalls {
     msghdr message{};
     message.msg_iov = &vector;
     message.msg_iovlen = 1;
-    return send(message);
+    return moved(send_now(descriptor_, message));
   }
-  std::size_t send(const msghdr& message) { return moved(send_now(descriptor_, message)); }
 
   bool has_failed() const { return has_failed_; }
 

@@ -170,24 +170,25 @@ TEST_CASE("transfers: a read that waits for many bytes sees the end of the strea
   });
 }
 
-TEST_CASE("transfers: a reset ends a large read and a large write, at either end") {
+// Each direction has its own connection, because the kernel tells only one call of a reset.
+TEST_CASE("transfers: a reset ends a large read or a large write, at either end") {
   for (const bool is_own : {false, true}) {
-    with_each_pair([&](Env& env, ConnectedPair& pair) {
-      const Errc expected = is_own ? Errc::closed : Errc::connection_reset;
-      Buffer buffer(large_bytes);
-      TaskGroup fibers(env.tasks);
-      fibers.spawn("reader", [&] {
-        CHECK(read_exactly(*pair.server, buffer.bytes(), no_deadline).error() == expected);
+    for (const bool reads : {false, true}) {
+      with_each_pair([&](Env& env, ConnectedPair& pair) {
+        Buffer buffer(large_bytes);
+        TaskGroup fibers(env.tasks);
+        fibers.spawn("caller", [&] {
+          Result<> moved;
+          while (moved)
+            moved = reads ? read_exactly(*pair.server, buffer.bytes(), no_deadline)
+                          : write_all(*pair.server, test_pattern(large_bytes), no_deadline);
+          CHECK(moved.error() == (is_own ? Errc::closed : Errc::connection_reset));
+        });
+        REQUIRE(yield());
+        (is_own ? pair.server : pair.client)->reset();
+        fibers.join();
       });
-      fibers.spawn("writer", [&] {
-        Result<> written;
-        while (written) written = write_all(*pair.server, test_pattern(large_bytes), no_deadline);
-        CHECK(written.error() == expected);
-      });
-      REQUIRE(yield());
-      (is_own ? pair.server : pair.client)->reset();
-      fibers.join();
-    });
+    }
   }
 }
 
