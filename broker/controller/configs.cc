@@ -126,7 +126,10 @@ Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name,
     const Uuid id = image_.topic(name)->id;
     minimum_before[id] = min_insync_replicas(id);
   } else if (concerns_leaders) {
-    for (const auto& [id, topic] : image_.topics()) minimum_before[id] = min_insync_replicas(id);
+    for (const auto& [id, topic] : image_.topics()) {
+      minimum_before[id] = min_insync_replicas(id);
+      config_.pause();
+    }
   }
 
   for (const auto& [key, value] : wanted) {
@@ -145,6 +148,7 @@ Outcome<> Controller::alter_config(ConfigScope scope, const std::string& name,
 // the old minimum ISR size. Also, if unclean elections are now allowed, there may be a replica to
 // elect.
 void Controller::follow_settings(const Uuid& topic, std::int32_t minimum_before) {
+  config_.pause();
   const std::int32_t minimum = min_insync_replicas(topic);
   // The partitions are copied, because each decision changes the image.
   const std::vector<PartitionRecord> partitions = image_.topic(topic)->partitions;

@@ -9,9 +9,11 @@
 #include <algorithm>
 #include <charconv>
 #include <utility>
+#include <variant>
 
 #include "broker/controller/partition_changes.h"
 #include "broker/controller/reassignment.h"
+#include "broker/metadata/difference.h"
 
 namespace faultline::controller {
 
@@ -46,6 +48,11 @@ void Controller::lead(Time now, ClusterImage committed, std::optional<LastContro
   noticed_ = now;
   image_ = std::move(committed);
   footprint_ = Footprint::of(image_);
+  for (const auto& [id, topic] : image_.topics()) {
+    for (const PartitionRecord& partition : topic.partitions) {
+      if (partition.leader == metadata::no_broker) leaderless_.insert({id, partition.partition});
+    }
+  }
 
   for (const auto& [id, broker] : image_.brokers()) {
     if (broker.fenced) continue;
@@ -64,7 +71,7 @@ void Controller::lead(Time now, ClusterImage committed, std::optional<LastContro
 void Controller::resign() {
   leading_ = false;
   image_ = ClusterImage();
-  all_led_at_ = -1;
+  leaderless_.clear();
   decided_.clear();
   sessions_.clear();
   shut_downs_.clear();
@@ -78,7 +85,20 @@ void Controller::decide(metadata::Record record) {
   footprint_.follow(image_, record);
   decided_bytes_ += record_bytes_max(record);
   ENSURE(image_.apply(record).has_value());
+  track_leaders(record);
   decided_.push_back(std::move(record));
+  config_.pause();
+}
+
+void Controller::track_leaders(const metadata::Record& record) {
+  if (const auto* partition = std::get_if<PartitionRecord>(&record)) {
+    const TopicIdPartition id{partition->topic_id, partition->partition};
+    leaderless_.erase(id);
+    if (partition->leader == metadata::no_broker) leaderless_.insert(id);
+  } else if (const auto* removal = std::get_if<metadata::RemoveTopicRecord>(&record)) {
+    const auto [first, last] = metadata::PartitionRange::of(removal->topic_id);
+    leaderless_.erase(leaderless_.lower_bound(first), leaderless_.upper_bound(last));
+  }
 }
 
 Outcome<const BrokerRecord*> Controller::current_broker(BrokerId broker, BrokerEpoch epoch) const {

@@ -8,7 +8,7 @@
 // (the driver) has three duties:
 //
 // 1. It calls one of the functions below and then take_records(). It proposes the records as *one*
-// entry of the quorum's log before any other call to the controller, without suspending.
+// entry of the quorum's log before any other call that changes the controller.
 // 2. It responds to the request when that entry is committed and applied. If the proposal is lost,
 // the requester does not know the outcome.
 // 3. When it loses leadership, it calls resign(), which discards all uncommitted decisions. When it
@@ -78,6 +78,9 @@ struct ControllerConfig {
   /// Checks that a setting exists. Used when a setting is reset to its default, since its name may
   /// be misspelt. Errors: INVALID_CONFIG.
   std::function<Outcome<>(metadata::ConfigScope, std::string_view)> check_config_key;
+  /// Called between the parts of a decision, which may concern thousands of partitions. The driver
+  /// may suspend here, if it calls only const functions of the controller meanwhile.
+  std::function<void()> pause = [] {};
 };
 
 class Controller {
@@ -199,6 +202,7 @@ class Controller {
  private:
   /// Applies `record` to the image and queues it for take_records().
   void decide(metadata::Record record);
+  void track_leaders(const metadata::Record& record);
   ElectionRules rules_of(const PartitionRecord& partition) const;
   std::int64_t flush_messages(const Uuid& topic, BrokerId broker) const;
   /// Records `change` as a decision, unless it leaves the partition as it is.
@@ -277,10 +281,9 @@ class Controller {
   ClusterImage image_;
   std::vector<metadata::Record> decided_;
   std::int64_t decided_bytes_ = 0;
-  std::size_t effort_ = 0;  // The effort spent since the last take_records().
-  Footprint footprint_;     // The footprint of image_.
-  /// The value of image_.applied() when all partitions were last found to have a leader.
-  mutable std::int64_t all_led_at_ = -1;
+  std::size_t effort_ = 0;                 // The effort spent since the last take_records().
+  Footprint footprint_;                    // The footprint of image_.
+  std::set<TopicIdPartition> leaderless_;  // The partitions of image_ without a leader.
   Sessions sessions_;
   std::set<BrokerId> reported_cordoned_;  // The brokers whose last heartbeat had `is_cordoned`.
   Time noticed_{};                        // The time of the driver's last call.

@@ -15,14 +15,6 @@ using metadata::BrokerRecord;
 using metadata::contains;
 using metadata::no_broker;
 
-namespace {
-
-TopicIdPartition id_of(const PartitionRecord& partition) {
-  return {partition.topic_id, partition.partition};
-}
-
-}  // namespace
-
 Outcome<HeartbeatResult> Controller::heartbeat(Time now, const Heartbeat& request) {
   const BrokerRecord broker = *TRY(current_broker(request.broker_id, request.broker_epoch));
   notice_time(now);
@@ -101,27 +93,20 @@ bool Controller::may_shut_down(BrokerId broker) {
 /// Returns the leaderless partitions for which `broker` should report its log end.
 std::vector<TopicIdPartition> Controller::log_ends_wanted(BrokerId broker) const {
   if (!config_.compares_logs) return {};
-  // This shortcut matters because every heartbeat calls this function.
-  if (all_led_at_ == image_.applied()) return {};
 
   std::vector<TopicIdPartition> wanted;
-  bool all_led = true;
-  for (const auto& [topic_id, topic] : image_.topics()) {
-    for (const PartitionRecord& partition : topic.partitions) {
-      all_led = all_led && partition.leader != no_broker;
-      if (partition.leader != no_broker || !contains(partition.replicas, broker)) continue;
-      // An operator may decide not to wait for the replicas that have all records. Then the longest
-      // of the other logs is the best.
-      const TopicIdPartition id = id_of(partition);
-      const bool decides = needs_log_ends(partition) && contains(partition.last_known_elr, broker);
-      const std::optional<LogState> known = reported_state(id, broker);
-      // A damaged log is requested again, because it may have been repaired.
-      const bool helps = image_.active(broker) && (!known || known->former_end);
-      if (decides || helps) wanted.push_back(id);
-    }
+  for (const TopicIdPartition& id : leaderless_) {
+    const PartitionRecord& partition = *image_.partition(id.topic_id, id.partition);
+    ENSURE(partition.leader == no_broker);
+    if (!contains(partition.replicas, broker)) continue;
+    // An operator may decide not to wait for the replicas that have all records. Then the longest
+    // of the other logs is the best.
+    const bool decides = needs_log_ends(partition) && contains(partition.last_known_elr, broker);
+    const std::optional<LogState> known = reported_state(id, broker);
+    // A damaged log is requested again, because it may have been repaired.
+    const bool helps = image_.active(broker) && (!known || known->former_end);
+    if (decides || helps) wanted.push_back(id);
   }
-
-  if (all_led) all_led_at_ = image_.applied();
   return wanted;
 }
 

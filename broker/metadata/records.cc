@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -30,18 +31,38 @@ bool read_record(codec::Reader& reader, std::size_t type, Record& record) {
   }
 }
 
+void write_head(codec::Encoder& encoder, std::size_t records) {
+  encoder.integer(format_version);
+  encoder.uvarint(static_cast<std::uint32_t>(records));
+}
+
+void write_record(codec::Encoder& encoder, const Record& record) {
+  encoder.integer(static_cast<std::uint8_t>(record.index()));
+  std::visit([&](const auto& body) { codec::write(encoder, body, format); }, record);
+}
+
+Slice bytes_of_records(codec::Encoder encoder) {
+  std::vector<Slice> parts = std::move(encoder).finish();
+  return parts.empty() ? Slice() : std::move(parts.front());
+}
+
 }  // namespace
 
 Slice encode(std::span<const Record> records) {
   codec::Encoder encoder;
-  encoder.integer(format_version);
-  encoder.uvarint(static_cast<std::uint32_t>(records.size()));
-  for (const Record& record : records) {
-    encoder.integer(static_cast<std::uint8_t>(record.index()));
-    std::visit([&](const auto& body) { codec::write(encoder, body, format); }, record);
+  write_head(encoder, records.size());
+  for (const Record& record : records) write_record(encoder, record);
+  return bytes_of_records(std::move(encoder));
+}
+
+Slice PieceEncoder::next(std::size_t bytes) {
+  codec::Encoder encoder;
+  if (!std::exchange(has_begun_, true)) write_head(encoder, records_.size());
+  while (encoded_ < records_.size() && encoder.size() < std::max<std::size_t>(bytes, 1)) {
+    // The record's memory is freed here, and not all at once at the end.
+    write_record(encoder, std::exchange(records_[encoded_++], {}));
   }
-  std::vector<Slice> parts = std::move(encoder).finish();
-  return parts.empty() ? Slice() : std::move(parts.front());
+  return bytes_of_records(std::move(encoder));
 }
 
 Result<std::vector<Record>> decode(const Slice& bytes) {

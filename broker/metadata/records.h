@@ -11,6 +11,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -279,6 +280,20 @@ using Record = std::variant<SnapshotRecord, BrokerRecord, RemoveBrokerRecord, To
 
 /// Encodes records that take effect together as one entry of the quorum's log.
 Slice encode(std::span<const Record> records);
+
+/// Produces the same bytes as encode(), a piece at a time.
+class PieceEncoder {
+ public:
+  explicit PieceEncoder(std::vector<Record> records) : records_(std::move(records)) {}
+
+  /// Returns whole records of about `bytes` bytes, or nothing after the last record.
+  Slice next(std::size_t bytes);
+
+ private:
+  std::vector<Record> records_;
+  std::size_t encoded_ = 0;  // The number of records in earlier pieces.
+  bool has_begun_ = false;
+};
 
 /// Errors: truncated, malformed, unsupported (written by a later version of this program).
 Result<std::vector<Record>> decode(const Slice& bytes);

@@ -371,8 +371,12 @@ Result<> Broker::open_replicas() {
   replicas.history = [this] {
     return std::pair(quorum_->core().history().lineage, metadata_.position());
   };
-  replicas.topic_config = [this](const metadata::ClusterImage& image, std::string_view topic) {
-    return effective_topic_config(config_, image, topic);
+  // The defaults are derived once for each image, because that copies all settings of the broker.
+  replicas.topic_config = [this, defaults = TopicConfig(), as_of = std::int64_t{-1}](
+                              const metadata::ClusterImage& image, std::string_view topic) mutable {
+    if (std::exchange(as_of, image.applied()) != image.applied())
+      defaults = effective_broker_config(config_, image).topic_defaults;
+    return with_overrides(defaults, image.config(metadata::ConfigScope::topic, topic));
   };
 
   Peers peers;
@@ -538,6 +542,10 @@ Result<> Broker::run() {
   if (service_ != nullptr) parts.start("controller", [this] { return service_->run(); });
 
   if (replicas_ != nullptr) {
+    metadata_.on_records([this](const std::vector<metadata::Record>& records) {
+      replicas_->expect(metadata_.image(), records);
+      if (meters_ != nullptr) meters_->forget_topics_removed_by(records, metadata_.image());
+    });
     metadata_.on_change([this] { follow_metadata(); });
     metadata_.on_change([this] { lifecycle_->follow_term(quorum_->core().term()); });
     parts.start("lifecycle", [this] {

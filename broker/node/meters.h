@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <map>
+#include <span>
 #include <string>
 
 #include "broker/metadata/image.h"
@@ -46,7 +47,10 @@ class Meters {
   /// Returns the topic's counters. The reference is valid until the caller suspends. Requires: the
   /// topic is or was in the metadata.
   TopicMeters& topic(const Uuid& id) { return topics_[id]; }
-  /// Costs nothing unless topics were deleted since the last call.
+  /// `records` are about to be applied to `image`.
+  void forget_topics_removed_by(std::span<const metadata::Record> records,
+                                const metadata::ClusterImage& image);
+  /// Forgets the topics that were deleted in another way, as by a snapshot. Usually costs nothing.
   void forget_deleted_topics(const metadata::ClusterImage& image);
 
   /// Counts a completed request. `received` is when it was read, and `error` is the first error in

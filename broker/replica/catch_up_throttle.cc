@@ -9,7 +9,8 @@ void CatchUpThrottle::set_rate(std::int64_t bytes_per_second) {
   if (std::exchange(bytes_per_second_, bytes_per_second) != bytes_per_second) free_at_ = {};
 }
 
-void CatchUpThrottle::add_list(const Uuid& topic, std::string_view replicas) {
+void CatchUpThrottle::set_list(const Uuid& topic, std::string_view replicas) {
+  lists_.erase(topic);
   if (!replicas.empty())
     lists_[topic] = ThrottledReplicas::parse(replicas).value_or(ThrottledReplicas());
 }

@@ -22,7 +22,7 @@ class CatchUpThrottle {
   static constexpr std::int64_t no_limit = INT64_MAX;
 
   /// A throttle that is created with a limit applies to all replicas of broker `self`. Otherwise it
-  /// applies only to the replicas given to add_list().
+  /// applies only to the replicas given to set_list().
   CatchUpThrottle(std::int32_t self, std::int64_t bytes_per_second)
       : self_(self),
         covers_all_(bytes_per_second != no_limit),
@@ -31,9 +31,9 @@ class CatchUpThrottle {
   /// A changed rate starts with a full bucket, because the debt from a very low rate could last for
   /// days.
   void set_rate(std::int64_t bytes_per_second);
-  /// `replicas` is the topic's list of throttled replicas, as written in its configuration.
-  void add_list(const Uuid& topic, std::string_view replicas);
-  void forget_lists() { lists_.clear(); }
+  /// `replicas` is the topic's list of throttled replicas, as written in its configuration. It
+  /// replaces the topic's earlier list.
+  void set_list(const Uuid& topic, std::string_view replicas);
 
   /// Returns the time when more of the partition may be copied, which is `now` or later.
   Time due(const TopicIdPartition& partition, Time now) const;

@@ -17,6 +17,8 @@ constexpr TracePoint no_response{"isr.not_answered", TraceLevel::debug};
 // controller.
 constexpr Duration request_timeout = 5s;
 constexpr Duration proposal_retry_pause = 100ms;
+// A request becomes one entry of the quorum's log, which every node applies in one step.
+constexpr std::size_t proposals_per_request_max = 500;
 
 IsrResponse::Kind kind_of(ErrorCode code) {
   switch (code) {
@@ -32,15 +34,16 @@ IsrResponse::Kind kind_of(ErrorCode code) {
   }
 }
 
-/// Returns the partition's entry in `response`, or nullptr if there is none.
-const Response::Topic::Partition* find(const Response& response, const TopicIdPartition& id) {
+using Results = std::map<TopicIdPartition, const Response::Topic::Partition*>;
+
+Results results_of(const Response& response) {
+  Results results;
+  if (response.error_code != ErrorCode::none) return results;
   for (const Response::Topic& topic : response.topics) {
-    if (topic.topic_id != id.topic_id) continue;
-    for (const Response::Topic::Partition& partition : topic.partitions) {
-      if (partition.partition_index == id.partition) return &partition;
-    }
+    for (const Response::Topic::Partition& partition : topic.partitions)
+      results.try_emplace({topic.topic_id, partition.partition_index}, &partition);
   }
-  return nullptr;
+  return results;
 }
 
 }  // namespace
@@ -59,12 +62,13 @@ void IsrUpdates::set_broker_epoch(metadata::BrokerEpoch epoch) {
 }
 
 void IsrUpdates::run() {
-  for (;;) {
+  for (TopicIdPartition next;;) {
     if (!news_.wait()) return;
     news_.reset();
     if (pending_.empty() || broker_epoch_ == metadata::no_broker_epoch) continue;
 
-    const Batch batch = std::exchange(pending_, {});
+    const Batch batch = take_batch(next);
+    if (!pending_.empty()) news_.set();
     const Time deadline = after(env_.clock.now(), request_timeout);
     bool repeated = false;
     Result<Response> response = peers_.alter_partition(request_for(batch), deadline, repeated);
@@ -77,6 +81,19 @@ void IsrUpdates::run() {
     const bool again = take_in(batch, response ? *response : nothing, repeated);
     if (again && !sleep_until(after(env_.clock.now(), proposal_retry_pause))) return;
   }
+}
+
+/// Takes the proposals for one request. They begin at `from`, which then moves past them, so that
+/// proposals that are retried do not keep the others waiting.
+IsrUpdates::Batch IsrUpdates::take_batch(TopicIdPartition& from) {
+  Batch batch;
+  auto at = pending_.lower_bound(from);
+  while (!pending_.empty() && batch.size() < proposals_per_request_max) {
+    if (at == pending_.end()) at = pending_.begin();
+    batch.insert(pending_.extract(at++));
+  }
+  from = at == pending_.end() ? TopicIdPartition() : at->first;
+  return batch;
 }
 
 protocol::AlterPartitionRequest IsrUpdates::request_for(const Batch& batch) const {
@@ -100,13 +117,14 @@ protocol::AlterPartitionRequest IsrUpdates::request_for(const Batch& batch) cons
 
 // Tells each leader the result of its proposal. Returns whether any proposal must be retried.
 bool IsrUpdates::take_in(const Batch& batch, const Response& response, bool repeated) {
+  const Results results = results_of(response);
   bool again = false;
   for (const auto& [id, pending] : batch) {
     const std::shared_ptr<Partition> partition = pending.partition.lock();
     if (partition == nullptr) continue;
 
-    const Response::Topic::Partition* found =
-        response.error_code == ErrorCode::none ? find(response, id) : nullptr;
+    const auto entry = results.find(id);
+    const Response::Topic::Partition* found = entry == results.end() ? nullptr : entry->second;
     ErrorCode code = response.error_code;
     if (code == ErrorCode::none)
       code = found != nullptr ? found->error_code : ErrorCode::unknown_server_error;

@@ -37,6 +37,7 @@ class IsrUpdates {
   };
   using Batch = std::map<TopicIdPartition, Pending>;
 
+  Batch take_batch(TopicIdPartition& from);
   protocol::AlterPartitionRequest request_for(const Batch& batch) const;
   bool take_in(const Batch& batch, const protocol::AlterPartitionResponse& response, bool repeated);
 

@@ -1,7 +1,10 @@
-// Reconciles the replicas with the metadata. compare() derives each partition's desired state (its
-// target) without suspending. It ends obsolete roles, applies the changes that need no disk I/O,
-// and leaves the rest to one fiber per partition. That fiber always works towards the latest
-// target, so it skips changes that have been superseded.
+// Reconciles the replicas with the metadata. compare() derives the desired state (the target) of
+// each partition that may have changed. It ends obsolete roles, applies the changes that need no
+// disk I/O, and leaves the rest to one fiber per partition. That fiber always works towards the
+// latest target, so it skips changes that have been superseded.
+//
+// compare() yields between partitions, and the image may change meanwhile. Each partition is
+// compared with the image of that moment, and the next comparison covers the change.
 #include <algorithm>
 #include <utility>
 
@@ -55,53 +58,80 @@ void Replicas::follow_metadata() {
   while (news_.wait()) {
     news_.reset();
     compare();
-    for (const auto& job : std::exchange(new_jobs_, {})) {
-      jobs_.spawn("replicas.change", [this, job] { work_on(job.first, job.second); });
-      maybe_yield();
-    }
+    spawn_jobs();
+    maybe_yield();
+  }
+}
+
+void Replicas::spawn_jobs() {
+  for (const auto& job : std::exchange(new_jobs_, {})) {
+    jobs_.spawn("replicas.change", [this, job] { work_on(job.first, job.second); });
     maybe_yield();
   }
 }
 
 void Replicas::compare() {
-  const bool registered = is_registered();
-  compared_before_ = std::exchange(compared_, image_->applied());
-  const bool brokers_changed = learn_brokers();
-  isr_updates_.set_broker_epoch(registered ? self_epoch_ : metadata::no_broker_epoch);
-  for (auto& [leader, fetcher] : fetchers_) fetcher->set_broker_epoch(self_epoch_);
+  const std::int64_t applied = image_->applied();
+  const metadata::BrokerEpoch epoch = self_epoch_;
+  if (std::exchange(compared_epoch_, epoch) != epoch) uncompared_.note_everything();
 
-  if (!registered) {
+  bool is_complete = compare_all(uncompared_.take(*image_)) && self_epoch_ == epoch;
+  if (is_complete) {
+    forget_unassigned_logs();
+    note_reports_done();
+    std::vector<metadata::PartitionRange> again;
+    for (const TopicIdPartition& id : std::exchange(stuck_, {})) again.push_back({id, id});
+    is_complete = compare_all(again);
+    directory_.inventory().save_soon();
+  }
+  if (!is_complete) uncompared_.note_everything();
+
+  if (!is_registered()) {
     for (auto& [id, slot] : slots_) {
       if (slot.partition != nullptr) slot.partition->end_role();
     }
-  } else {
-    follower_throttle_.forget_lists();
-    leader_throttle_.forget_lists();
-    LogInventory& inventory = directory_.inventory();
-    const auto [lineage, position] = config_.history();
-    inventory.follow(*lineage, position);
-    for (const auto& [id, topic] : image_->topics()) compare_topic(topic, brokers_changed);
-    for (auto& [id, slot] : slots_) {
-      const metadata::PartitionRecord* record = image_->partition(id.topic_id, id.partition);
-      if (record == nullptr || !replication::contains(record->replicas, config_.broker_id))
-        set_target(id, slot, std::nullopt);
-    }
-    // A log may have been removed, or never been created, before the broker could save that.
-    if (!std::exchange(has_checked_inventory_, true)) {
-      for (const auto& [id, topic] : std::map(inventory.content().logs)) {
-        if (!slots_.contains(id)) inventory.remove(id);
-      }
-    }
-    inventory.save_soon();
-    note_reports_done();
   }
-
+  // If the registration has changed meanwhile, learn() has asked for another comparison.
+  if (is_complete || !is_registered()) compared_ = applied;
   move_applied();
 }
 
-// Copies the status of all brokers from the metadata. Returns whether anything has changed.
-bool Replicas::learn_brokers() {
-  if (brokers_as_of_ == image_->brokers_as_of()) return false;
+/// Compares the partitions in `ranges`. Suspends. Returns false, and stops, if the metadata lack
+/// this broker's registration.
+bool Replicas::compare_all(const std::vector<metadata::PartitionRange>& ranges) {
+  if (!follow_image()) return false;
+  KnownSettings settings;
+  for (const metadata::PartitionRange& range : ranges) {
+    for (std::optional<TopicIdPartition> id = first_to_compare(range.first);
+         id && *id <= range.last; id = first_to_compare({id->topic_id, id->partition + 1})) {
+      compare_partition(*id, settings);
+
+      const std::pair before(image_->applied(), self_epoch_);
+      spawn_jobs();
+      maybe_yield();
+      if (std::pair(image_->applied(), self_epoch_) != before && !follow_image()) return false;
+      if (*id == range.last || id->partition == INT32_MAX) break;
+    }
+  }
+  return true;
+}
+
+/// Updates what all partitions share. Returns whether this broker is registered.
+bool Replicas::follow_image() {
+  const bool registered = is_registered();
+  learn_brokers();
+  isr_updates_.set_broker_epoch(registered ? self_epoch_ : metadata::no_broker_epoch);
+  for (auto& [leader, fetcher] : fetchers_) fetcher->set_broker_epoch(self_epoch_);
+  if (!registered) return false;
+
+  const auto [lineage, position] = config_.history();
+  directory_.inventory().follow(*lineage, position);
+  return true;
+}
+
+// Copies the status of all brokers from the metadata.
+void Replicas::learn_brokers() {
+  if (brokers_as_of_ == image_->brokers_as_of()) return;
   brokers_as_of_ = image_->brokers_as_of();
 
   bool same = true;
@@ -113,34 +143,69 @@ bool Replicas::learn_brokers() {
     known->second = status;
   }
 
-  if (host_.brokers.size() == image_->brokers().size()) return !same;
-  std::erase_if(host_.brokers,
-                [&](const auto& known) { return image_->broker(known.first) == nullptr; });
-  return true;
+  const auto is_gone = [&](const auto& known) { return image_->broker(known.first) == nullptr; };
+  if (std::erase_if(host_.brokers, is_gone) > 0 || !same) ++broker_changes_;
 }
 
-void Replicas::compare_topic(const metadata::TopicImage& topic, bool brokers_changed) {
-  std::optional<TopicConfig> config;
-  for (const metadata::PartitionRecord& record : topic.partitions) {
-    if (!replication::contains(record.replicas, config_.broker_id)) continue;
-    if (!config) config = take_throttle_lists(topic.id, settings_of(topic.name));
-    Slot& slot = slots_[{record.topic_id, record.partition}];
-    if (!slot.target) directory_.inventory().add({record.topic_id, record.partition}, topic.name);
-    const bool same_state = slot.target &&
-                            slot.target->state.partition_epoch == record.partition_epoch &&
-                            slot.target->state.leader_epoch == record.leader_epoch;
+/// Returns the first partition, from `from` on, that is in the metadata or on this broker.
+std::optional<TopicIdPartition> Replicas::first_to_compare(const TopicIdPartition& from) const {
+  const auto slot = slots_.lower_bound(from);
+  if (slot != slots_.end() && slot->first == from) return from;
+  const std::optional<TopicIdPartition> in_image = metadata::first_partition_from(*image_, from);
+  if (slot == slots_.end()) return in_image;
+  return std::min(in_image.value_or(slot->first), slot->first);
+}
 
-    // A partition is stuck if it has lost its role although its target is unchanged.
-    const bool stuck = same_state && !slot.job_runs && !hopeless(slot) && !carried_out(slot);
-    if (!same_state || slot.target->config != *config || stuck) {
-      set_target({record.topic_id, record.partition}, slot,
-                 Target{.name = {topic.name, record.partition},
-                        .state = state_of(record),
-                        .config = *config});
-    } else if (brokers_changed && slot.partition != nullptr) {
-      slot.partition->learn(slot.target->state, slot.target->config.min_insync_replicas);
-    }
+/// Does not suspend.
+void Replicas::compare_partition(const TopicIdPartition& id, KnownSettings& settings) {
+  const metadata::PartitionRecord* record = image_->partition(id.topic_id, id.partition);
+  if (record == nullptr || !replication::contains(record->replicas, config_.broker_id)) {
+    if (const auto slot = slots_.find(id); slot != slots_.end())
+      set_target(id, slot->second, std::nullopt);
+    return;
   }
+
+  const std::string& topic = image_->topic(id.topic_id)->name;
+  if (settings.topic != id.topic_id || settings.applied != image_->applied())
+    settings = {id.topic_id, image_->applied(),
+                take_throttle_lists(id.topic_id, settings_of(topic))};
+  Slot& slot = slots_[id];
+  if (!slot.target) directory_.inventory().add(id, topic);
+  const bool brokers_changed =
+      std::exchange(slot.broker_changes, broker_changes_) != broker_changes_;
+  const bool same_state = slot.target &&
+                          slot.target->state.partition_epoch == record->partition_epoch &&
+                          slot.target->state.leader_epoch == record->leader_epoch;
+
+  // A partition is stuck if it has lost its role although its target is unchanged.
+  const bool stuck = same_state && !slot.job_runs && !hopeless(slot) && !carried_out(slot);
+  if (!same_state || slot.target->config != settings.config || stuck) {
+    set_target(
+        id, slot,
+        Target{
+            .name = {topic, id.partition}, .state = state_of(*record), .config = settings.config});
+  } else if (brokers_changed && slot.partition != nullptr) {
+    slot.partition->learn(slot.target->state, slot.target->config.min_insync_replicas);
+  }
+}
+
+// A log may have been removed, or never been created, before the broker could save that.
+void Replicas::forget_unassigned_logs() {
+  if (std::exchange(has_checked_inventory_, true)) return;
+  LogInventory& inventory = directory_.inventory();
+  std::vector<TopicIdPartition> unassigned;
+  for (const auto& [id, topic] : inventory.content().logs) {
+    if (!slots_.contains(id)) unassigned.push_back(id);
+  }
+  for (const TopicIdPartition& id : unassigned) inventory.remove(id);
+}
+
+void Replicas::forget_slot(const TopicIdPartition& id) {
+  slots_.erase(id);
+  const auto sibling = slots_.lower_bound({id.topic_id, 0});
+  if (sibling != slots_.end() && sibling->first.topic_id == id.topic_id) return;
+  follower_throttle_.set_list(id.topic_id, {});
+  leader_throttle_.set_list(id.topic_id, {});
 }
 
 TopicConfig Replicas::settings_of(const std::string& topic) const {
@@ -157,9 +222,9 @@ TopicConfig Replicas::settings_of(const std::string& topic) const {
 // Each partition copies the settings, so they should not include lists that grow with the partition
 // count.
 TopicConfig Replicas::take_throttle_lists(const Uuid& topic, TopicConfig config) {
-  follower_throttle_.add_list(topic,
+  follower_throttle_.set_list(topic,
                               std::exchange(config.follower_replication_throttled_replicas, {}));
-  leader_throttle_.add_list(topic, std::exchange(config.leader_replication_throttled_replicas, {}));
+  leader_throttle_.set_list(topic, std::exchange(config.leader_replication_throttled_replicas, {}));
   return config;
 }
 
@@ -202,8 +267,8 @@ bool Replicas::hopeless(const Slot& slot) {
 
 void Replicas::start_job(const TopicIdPartition& id, Slot& slot) {
   slot.job_runs = true;
-  under_way_.insert(compared_before_);
-  new_jobs_.emplace_back(id, compared_before_);
+  under_way_.insert(compared_);
+  new_jobs_.emplace_back(id, compared_);
 }
 
 /// Runs steps until the partition reaches its target or a retry would be useless. The applied
@@ -240,9 +305,10 @@ void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
     }
 
     slot.job_runs = false;
+    if (slot.target && !hopeless(slot) && !carried_out(slot)) stuck_.insert(id);
     if (done && !slot.target) {
       set_bad_log(slot, false);
-      slots_.erase(id);
+      forget_slot(id);
     }
     slots_changed_.notify_all();
     return;

@@ -2,10 +2,10 @@
 // metadata.
 //
 // The metadata says which brokers host, lead and follow each partition. learn() only records that
-// the metadata has changed. A fiber then compares the metadata with the local partitions. Each
-// partition has its own fiber for work that waits for the disk (creating a log, changing a role,
-// removing a log), so that no partition waits for another. applied() says how much of the metadata
-// has taken effect.
+// the metadata has changed. A fiber then compares the partitions that the change concerns
+// (metadata/difference.h) with the local ones. Each partition has its own fiber for work that waits
+// for the disk (creating a log, changing a role, removing a log), so that no partition waits for
+// another. applied() says how much of the metadata has taken effect.
 //
 // A Partition receives records from the ReplicaFetcher of its leader (replica_fetcher.h). It
 // submits ISR changes to the broker's single IsrUpdates object (isr_updates.h).
@@ -21,11 +21,13 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "broker/controller/requests.h"
+#include "broker/metadata/difference.h"
 #include "broker/metadata/image.h"
 #include "broker/protocol/outcome.h"
 #include "broker/replica/isr_updates.h"
@@ -91,6 +93,11 @@ class Replicas {
   /// The log may be changed only after that.
   bool must_register() const { return must_register_; }
 
+  /// Announces records that are about to be applied to `image`. A change that was not announced
+  /// makes learn() compare all partitions. Does not suspend.
+  void expect(const metadata::ClusterImage& image, std::span<const metadata::Record> records) {
+    uncompared_.note(image, records);
+  }
   /// Records that the metadata has changed. Keeps a reference to `image`, which must stay alive
   /// until the next learn() or this object's destruction. The image must not change during a
   /// non-suspending call. `self_epoch` is the broker epoch of this incarnation, or -1 before
@@ -208,7 +215,14 @@ class Replicas {
     bool torn = false;
     bool salvaged = false;
     bool job_runs = false;
-    std::uint64_t version = 0;  // The version of the target.
+    std::uint64_t version = 0;        // The version of the target.
+    std::int64_t broker_changes = 0;  // The value of broker_changes_ that the partition has learnt.
+  };
+  /// The settings of the topic that was compared last, so that its partitions share the work.
+  struct KnownSettings {
+    Uuid topic;
+    std::int64_t applied = -1;  // The position of the image that they come from.
+    TopicConfig config;
   };
 
   Replicas(Env& env, PartitionDirectories& directory, const ReplicasConfig& config, Peers peers);
@@ -255,8 +269,14 @@ class Replicas {
   // reconcile.cc
   void follow_metadata();
   void compare();
-  bool learn_brokers();
-  void compare_topic(const metadata::TopicImage& topic, bool brokers_changed);
+  bool compare_all(const std::vector<metadata::PartitionRange>& ranges);
+  bool follow_image();
+  void learn_brokers();
+  std::optional<TopicIdPartition> first_to_compare(const TopicIdPartition& from) const;
+  void compare_partition(const TopicIdPartition& id, KnownSettings& settings);
+  void forget_unassigned_logs();
+  void spawn_jobs();
+  void forget_slot(const TopicIdPartition& id);
   TopicConfig settings_of(const std::string& topic) const;
   TopicConfig take_throttle_lists(const Uuid& topic, TopicConfig config);
   void set_target(const TopicIdPartition& id, Slot& slot, std::optional<Target> target);
@@ -300,9 +320,9 @@ class Replicas {
   metadata::BrokerEpoch epoch_before_report_ = metadata::no_broker_epoch;
   bool must_register_ = false;
   bool has_checked_inventory_ = false;
-  std::int64_t compared_ = 0;         // The number of metadata records at the last comparison.
-  std::int64_t compared_before_ = 0;  // The previous value of compared_.
-  /// The value of compared_before_ at the start of each running job.
+  std::int64_t compared_ = 0;        // The number of metadata records that have been compared.
+  std::int64_t broker_changes_ = 0;  // How often host_.brokers has changed.
+  /// The value of compared_ at the start of each running job.
   std::multiset<std::int64_t> under_way_;
   std::int64_t applied_ = 0;
   std::optional<Error> disk_failure_;
@@ -316,6 +336,11 @@ class Replicas {
   IsrUpdates isr_updates_;
   Scrubber scrubber_;
   std::map<BrokerId, std::unique_ptr<ReplicaFetcher>> fetchers_;
+  metadata::Difference uncompared_;
+  /// The registration under which all partitions have been compared.
+  metadata::BrokerEpoch compared_epoch_ = metadata::no_broker_epoch;
+  /// The partitions whose job has ended short of the target. Each comparison tries them again.
+  std::set<TopicIdPartition> stuck_;
   TaskGroup jobs_;
   TaskGroup tasks_;  // This member is declared last, because its fibers use all other members.
 };

@@ -79,6 +79,7 @@ Result<FinishRequest> start_description(ControllerCall call) {
   if (call.context.caller.is_node) return start_decision<Request>(std::move(call));
   return defer_call<Request>(std::move(call), [](const ControllerCall& taken, Request& request) {
     control::ControllerService& service = *taken.context.broker.controller_service();
+    static_cast<void>(service.wait_for_turn());  // The handler reports a cancellation.
     const access::Access access =
         service.access_of({taken.context.caller.principal, taken.context.caller.host});
     if (!access.is_unrestricted() && !service.active() &&

@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "monitor/recent.h"
+
 namespace faultline::monitor {
 namespace {
 
@@ -41,6 +43,15 @@ Result<> wait_for_end(Stream& stream, Time deadline) {
     total += count;
   }
   return {};
+}
+
+void write_longest_step(MetricsPage& page, const Tasks::Step& step) {
+  page.gauge("faultline_longest_step_seconds",
+             "The longest time, in the last minute, for which one task kept the thread that serves "
+             "requests.")
+      .add(std::chrono::duration<double>(step.length).count());
+  page.gauge("faultline_longest_step_info", "Always 1; the label names that task.")
+      .add(1, Labels().with("task", step.fiber));
 }
 
 void write_common_metrics(MetricsPage& page, const MonitoredServer& server, const Tasks& tasks) {
@@ -195,7 +206,7 @@ Result<> HttpEndpoint::serve(const MonitoredServer& server) {
 }
 
 Result<> HttpEndpoint::make_pages(const MonitoredServer& server) {
-  for (;;) {
+  for (RecentLongestStep longest_step;;) {
     TRY(changed_.wait_until([&] { return std::ranges::any_of(clients_, &Client::wants_page); }));
     for (Client& client : clients_) client.gets_next_page = std::exchange(client.wants_page, false);
 
@@ -204,6 +215,7 @@ Result<> HttpEndpoint::make_pages(const MonitoredServer& server) {
       MetricsPage page;
       server.write_metrics(page);
       write_common_metrics(page, server, env_.tasks);
+      write_longest_step(page, longest_step.read(env_.clock.now(), env_.tasks.take_longest_step()));
       const Response response{HttpStatus::ok, page.finish()};
       for (Client& client : clients_) {
         if (std::exchange(client.gets_next_page, false)) client.page = response;

@@ -58,4 +58,14 @@ double RecentRatio::read(Time now, std::int64_t dividend, std::int64_t divisor) 
          static_cast<double>(divisor - older_.divisor);
 }
 
+Tasks::Step RecentLongestStep::read(Time now, const Tasks::Step& latest) {
+  if (now >= present_ends_) {
+    previous_ = now < present_ends_ + recent_window ? present_ : Tasks::Step();
+    present_ = {};
+    present_ends_ = now + recent_window;
+  }
+  if (latest.length > present_.length) present_ = latest;
+  return previous_.length > present_.length ? previous_ : present_;
+}
+
 }  // namespace faultline::monitor

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "base/time.h"
+#include "runtime/tasks.h"
 
 namespace faultline::monitor {
 
@@ -53,6 +54,18 @@ class RecentRatio {
 
   Reading older_;
   Reading newer_;
+};
+
+/// The longest step of the recent past, for a caller that reads it periodically.
+class RecentLongestStep {
+ public:
+  /// `latest` is the longest step since the last call, and counts as if it had just happened.
+  Tasks::Step read(Time now, const Tasks::Step& latest);
+
+ private:
+  Tasks::Step present_;
+  Tasks::Step previous_;
+  Time present_ends_ = Time::min();
 };
 
 }  // namespace faultline::monitor

@@ -241,6 +241,7 @@ void Tasks::resume(Fiber& fiber) {
     fiber.served_ += ran;
     fiber.run_time_ += ran;
     busy_time_ += ran;
+    if (ran > longest_step_.length) longest_step_ = {ran, fiber.name()};
   }
   if (fiber.state_ == Fiber::State::finished) finish(fiber);
 }

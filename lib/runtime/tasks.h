@@ -79,6 +79,13 @@ class Tasks {
 
   /// How long fibers have run, by the stopwatch.
   Duration busy_time() const { return busy_time_; }
+  /// A step is what a fiber does between two suspensions. No other fiber runs meanwhile.
+  struct Step {
+    Duration length{};
+    std::string_view fiber;  // The fiber's name.
+  };
+  /// Returns the longest step since the last call, by the stopwatch.
+  Step take_longest_step() { return std::exchange(longest_step_, {}); }
   std::size_t fiber_count() const { return fiber_count_; }
   bool dropping() const { return dropping_; }
 
@@ -139,6 +146,7 @@ class Tasks {
   std::size_t loop_stack_bytes_ = 0;
   void* loop_sanitizer_ = nullptr;
   std::exception_ptr escaped_;
+  Step longest_step_;
 };
 
 class TaskGroup {

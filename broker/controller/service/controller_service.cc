@@ -27,6 +27,11 @@ bool takes_entries(const raft::Core& core) {
   return leader != nullptr && !leader->transfer.has_value();
 }
 
+controller::ControllerConfig with_yields(controller::ControllerConfig config) {
+  config.pause = maybe_yield;
+  return config;
+}
+
 }  // namespace
 
 ControllerService::ControllerService(Env& env, quorum::Node& node, MetadataLog& log,
@@ -37,7 +42,7 @@ ControllerService::ControllerService(Env& env, quorum::Node& node, MetadataLog& 
       log_(log),
       cluster_id_(config.cluster_id),
       authorizer_(authorizer),
-      controller_(std::move(config), env.random.stream("controller")),
+      controller_(with_yields(std::move(config)), env.random.stream("controller")),
       probes_(env.tasks) {
   node_.on_link_lost([this](raft::NodeId lost) { probe(lost); });
   log_.on_change([this] { changed_.notify_all(); });
@@ -47,23 +52,29 @@ bool ControllerService::active() const {
   return controller_.leading() && node_.core().leads() && node_.core().term() == term_;
 }
 
+Result<> ControllerService::wait_for_turn() {
+  return is_deciding_ ? turn_ended_.wait_until([this] { return !is_deciding_; }) : Result<>();
+}
+
 access::Access ControllerService::access_of(const acl::Requester& client) const {
   return {authorizer_, controller_.image(), client, env_.trace, no_pause};
 }
 
 Result<> ControllerService::run() {
-  for (Time woken_at = env_.clock.now();;) {
+  for (Time woken_at = env_.clock.now(); wait_for_turn();) {
     // The controller then starts again from the log, as after a failover. This loop runs often, and
     // each start renews all sessions, so the site has to fire twice.
     if (active() && env_.buggify.fires("controller.resign") &&
         env_.buggify.fires("controller.resign"))
       resign();
-    follow();
-    if (active()) {
+    in_turn([&] {
+      follow();
+      if (!active()) return;
       for (const metadata::BrokerId id : controller_.tick(woken_at))
         emit_event(env_.trace, SessionExpired{id});
       propose_decided();
-    }
+    });
+    if (controller_.leading() && !active()) continue;
 
     // A failed leadership transfer is not reported, so the loop polls.
     constexpr Duration transfer_poll = 100ms;
@@ -73,14 +84,15 @@ Result<> ControllerService::run() {
     Result<> woken = changed_.wait(next);
     woken_at = env_.clock.now();
     if (woken_at >= next) woken = sleep_until(after(woken_at, catch_up_time));
-
-    if (!woken && woken.error() == Errc::cancelled) {
-      resign();
-      probes_.cancel();
-      probes_.join();
-      return woken.error();
-    }
+    if (!woken && woken.error() == Errc::cancelled) break;
   }
+
+  // A decision that is being made finds the controller inactive, and resigns.
+  if (!is_deciding_) resign();
+  term_ = {};
+  probes_.cancel();
+  probes_.join();
+  return Error(Errc::cancelled);
 }
 
 void ControllerService::follow() {
@@ -130,8 +142,8 @@ void ControllerService::probe(raft::NodeId node) {
   if (broker == nullptr || broker->fenced) return;
   const Endpoint listener{broker->endpoints.front().host, broker->endpoints.front().port};
   probes_.spawn("broker probe", [this, node, listener, epoch = broker->broker_epoch] {
-    if (!node_.has_departed(node, listener) || !active()) return;
-    controller_.departed(node.value(), epoch);
+    if (!node_.has_departed(node, listener) || !wait_for_turn() || !active()) return;
+    in_turn([&] { controller_.departed(node.value(), epoch); });
     propose_decided();
   });
 }
@@ -145,14 +157,16 @@ void ControllerService::resign() {
 std::optional<raft::Position> ControllerService::propose_decided() {
   const std::vector<metadata::Record> records = controller_.take_records();
   if (records.empty()) return last_decided_;
-  const raft::ProposalOutcome outcome = node_.propose({metadata::encode(records)});
-  if (outcome.rejection != raft::Rejection::none) {
+  // The decision may have yielded, and must not become an entry of a later term.
+  std::optional<raft::ProposalOutcome> outcome;
+  if (active()) outcome = node_.propose({metadata::encode(records)});
+  if (!outcome || outcome->rejection != raft::Rejection::none) {
     resign();
     changed_.notify_all();
     return std::nullopt;
   }
-  ENSURE(outcome.last > last_decided_);
-  last_decided_ = outcome.last;
+  ENSURE(outcome->last > last_decided_);
+  last_decided_ = outcome->last;
   return last_decided_;
 }
 

@@ -2,11 +2,12 @@
 // the quorum.
 //
 // broker/controller makes the decisions, and this class drives it. One request becomes one decision
-// and one entry of the quorum's log, without a suspension in between. The response is sent when
-// that entry is applied here, which means that it is on the disks of a majority. A response without
-// a decision (an error, a read) also waits until earlier decisions are applied, since it is based
-// on them. A majority also has to confirm that this node still leads (quorum::Node::read_index),
-// because a leader that is cut off does not know its successor's decisions.
+// and one entry of the quorum's log. A large decision yields to the clients of this node, and other
+// decisions wait for their turn meanwhile. The response is sent when that entry is applied here,
+// which means that it is on the disks of a majority. A response without a decision (an error, a
+// read) also waits until earlier decisions are applied, since it is based on them. A majority also
+// has to confirm that this node still leads (quorum::Node::read_index), because a leader that is
+// cut off does not know its successor's decisions.
 //
 // The controller becomes active as soon as this node leads and has applied an entry of its own
 // term, because all earlier entries are then applied too. The controller resigns when this node
@@ -32,8 +33,7 @@
 
 namespace faultline::control {
 
-/// For maybe_yield_before(): the expected time to decide a client's request, which is done in one
-/// step.
+/// For maybe_yield_before(): the expected time to decide a client's request.
 inline constexpr Duration usual_decision_time = 2ms;
 
 class ControllerService {
@@ -55,9 +55,12 @@ class ControllerService {
   bool active() const;
   /// Returns the metadata with the decisions that are not committed yet. Requires: active().
   const metadata::ClusterImage& decided_image() const { return controller_.image(); }
+  /// Suspends while a decision is being made. A handler that is called next decides without
+  /// waiting. Errors: cancelled.
+  Result<> wait_for_turn();
   /// Returns a client's rights under all ACLs decided so far. The checks do not suspend. If this
   /// node is not active(), it may not know the newest ACLs, and only an unrestricted client may be
-  /// served.
+  /// served. Call wait_for_turn() first, so that no ACL changes before the client's decision.
   access::Access access_of(const acl::Requester& client) const;
 
   // Each handler suspends until its decision is committed. If the response has a metadata_applied
@@ -120,6 +123,10 @@ class ControllerService {
 
   /// Activates the controller or resigns, to match this node's role in the quorum.
   void follow();
+  /// Calls `decide`, which may yield, while no other fiber changes the controller. Requires: no
+  /// suspension since wait_for_turn(). Defined in decisions.h.
+  template <class Decide>
+  void in_turn(Decide&& decide);
   void fence_all_brokers();
   void resign();
   /// Fences the broker on `node` if its process turns out to have exited. Does not suspend.
@@ -157,6 +164,8 @@ class ControllerService {
   /// The log up to this position contains everything in the controller's image.
   raft::Position last_decided_;
 
+  bool is_deciding_ = false;
+  Condition turn_ended_;
   Condition changed_;  // This condition is notified when the log or the leader changes.
   TaskGroup probes_;   // This member is last, because its fibers use all the members above.
 };

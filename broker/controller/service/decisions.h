@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "base/check.h"
 #include "broker/controller/service/controller_service.h"
 #include "broker/controller/service/trace_points.h"
 
@@ -14,12 +15,28 @@ using controller::Controller;
 /// The timeout for requests that do not specify one.
 inline constexpr std::int32_t default_timeout_ms = 5000;
 
+template <class Decide>
+void ControllerService::in_turn(Decide&& decide) {
+  ENSURE(!is_deciding_);
+  is_deciding_ = true;
+  decide();
+  is_deciding_ = false;
+  turn_ended_.notify_all();
+}
+
 template <class Decide, class Refuse, class Needs>
 auto ControllerService::decided(Time deadline, Decide&& decide, Refuse&& refuse,
                                 const Needs& needs) {
-  if (!active())
+  const auto refuse_as_inactive = [&] {
     return refuse(ApiError(ErrorCode::not_controller, "this node is not the active controller"));
-  auto response = decide(controller_);
+  };
+  if (!wait_for_turn() || !active()) return refuse_as_inactive();
+  decltype(decide(controller_)) response;
+  in_turn([&] { response = decide(controller_); });
+  if (!active()) {
+    resign();
+    return refuse_as_inactive();
+  }
   emit_event(env_.trace, RequestDecided{controller_.image().applied()});
   const Knowledge needed = needs(response);
   const Outcome<> committed = commit(deadline, needed);

@@ -83,7 +83,7 @@ protocol::EnvelopeRequest wrap(const std::vector<Slice>& frame, const acl::Reque
 }
 
 protocol::EnvelopeResponse ControllerService::handle(const protocol::EnvelopeRequest& request) {
-  if (!active()) return {std::nullopt, ErrorCode::not_controller};
+  if (!wait_for_turn() || !active()) return {std::nullopt, ErrorCode::not_controller};
   const Result<Slice> response = serve_contents(*this, request);
   if (!response) return {std::nullopt, ErrorCode::invalid_request};
   return {blob_of(*response), ErrorCode::none};

@@ -64,7 +64,10 @@ Result<> MetadataLog::apply(const raft::Entry& entry) {
 }
 
 quorum::SnapshotPieces MetadataLog::snapshot() {
-  return quorum::in_one_piece(metadata::encode(image_.snapshot()));
+  // Only the copy has to be made in one step.
+  return [pieces = metadata::PieceEncoder(image_.snapshot())](std::size_t bytes) mutable {
+    return pieces.next(bytes);
+  };
 }
 
 void MetadataLog::stepped() {

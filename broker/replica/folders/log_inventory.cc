@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <charconv>
 #include <vector>
 
 #include "broker/catalog/bugs.h"
@@ -50,7 +52,24 @@ Result<> read_line(const codec::CheckpointLine& line, Inventory& inventory) {
     return {};
   }
 
+  if (line.key == "generation") {
+    if (line.numbers.size() != 1 || line.numbers[0] < 0 || line.numbers[0] > INT64_MAX / 2)
+      return unknown();
+    inventory.generation = line.numbers[0];
+    return {};
+  }
+
   const std::vector<std::string_view> words = words_of(line.value);
+  if (line.key == "dropped") {
+    if (words.size() != 2) return unknown();
+    const Result<Uuid> topic_id = parse_uuid(words[0]);
+    std::int32_t index = -1;
+    const char* const end = words[1].data() + words[1].size();
+    if (!topic_id || std::from_chars(words[1].data(), end, index).ptr != end || index < 0)
+      return unknown();
+    inventory.dropped.insert({*topic_id, index});
+    return {};
+  }
   if (words.size() != (line.key == "log" ? 2 : 4)) return unknown();
   const Result<Uuid> topic_id = parse_uuid(words[0]);
   std::optional<TopicPartition> name = parse_partition_directory(words[1]);
@@ -71,6 +90,21 @@ Result<> read_line(const codec::CheckpointLine& line, Inventory& inventory) {
   return unknown();
 }
 
+/// Errors: `changes`' own error; incomplete, if they continue a later inventory.
+Result<Inventory> with_changes(Inventory whole, const Result<Inventory>& changes) {
+  if (whole.generation == 0) return whole;
+  if (!changes && changes.error() != Errc::not_found) return changes.error();
+  if (!changes || changes->generation > whole.generation)
+    return Error(Errc::incomplete, "log-inventory lacks its log-inventory-changes");
+  if (changes->generation < whole.generation) return whole;  // It was saved after them.
+
+  // The first file of changes is written before its whole inventory, and so may be the older one.
+  if (changes->position.at > whole.position.at) whole.position = changes->position;
+  for (const TopicIdPartition& log : changes->dropped) whole.logs.erase(log);
+  for (const auto& [log, topic] : changes->logs) whole.logs.insert_or_assign(log, topic);
+  return whole;
+}
+
 }  // namespace
 
 Slice Inventory::encode() const {
@@ -79,6 +113,9 @@ Slice Inventory::encode() const {
                   static_cast<std::int64_t>(position.leader.high),
                   static_cast<std::int64_t>(position.leader.low));
   text += fmt::format("owner {}\n", to_string(owner));
+  text += fmt::format("generation {}\n", generation);
+  for (const TopicIdPartition& log : dropped)
+    text += fmt::format("dropped {} {}\n", to_string(log.topic_id), log.partition);
   for (const auto& [log, topic] : logs)
     text += fmt::format("log {} {}-{}\n", to_string(log.topic_id), topic, log.partition);
   for (const auto& [key, removal] : removals) {
@@ -96,23 +133,36 @@ Result<Inventory> Inventory::decode(Bytes bytes) {
   return inventory;
 }
 
+Result<Inventory> LogInventory::read(std::string_view file) {
+  const Slice bytes =
+      TRY(read_with_retries(env_.disk, env_.clock, file, inventory_bytes_max, disk_timeout_));
+  Inventory content = TRY(Inventory::decode(bytes));
+  if (content.owner == content_.owner) return content;
+  return Error(Errc::incomplete, std::string(file) + " was written for another data directory");
+}
+
+// The first save of a process writes the whole inventory, in a generation that no file has yet.
 Result<> LogInventory::load() {
   if (bug(bugs::inventory_not_read)) return {};
-  const Result<Slice> file =
-      read_with_retries(env_.disk, env_.clock, inventory_file, inventory_bytes_max, disk_timeout_);
-  Result<Inventory> read = file ? Inventory::decode(*file) : file.error();
-  if (read && read->owner != content_.owner)
-    read = Error(Errc::incomplete, "log-inventory was written for another data directory");
-  if (read) {
-    content_ = std::move(*read);
+  Result<Inventory> whole = read(inventory_file);
+  if (!whole && !content_is_lost(whole.error())) return whole.error();
+  const Result<Inventory> changes = read(inventory_changes_file);
+  if (!changes && !content_is_lost(changes.error())) return changes.error();
+  const std::int64_t generation =
+      std::max(whole ? whole->generation : 0, changes ? changes->generation : 0);
+
+  Result<Inventory> both = whole ? with_changes(std::move(*whole), changes) : whole.error();
+  if (both) {
+    content_ = std::move(*both);
     saved_term_ = content_.position.at.term;
-    return {};
+    has_changes_file_ = content_.generation > 0;
   }
-  if (!content_is_lost(read.error())) return read.error();
-  if (read.error() != Errc::not_found) {
+  content_.generation = generation;
+  if (both) return {};
+  if (both.error() != Errc::not_found) {
     env_.trace.emit(
         inventory_lost,
-        {{"error", to_string(read.error())},
+        {{"error", to_string(both.error())},
          {"effect", "logs that were deleted while this broker was down become strays"}});
   }
   return {};
@@ -143,6 +193,7 @@ void LogInventory::follow(const raft::Lineage& lineage, const raft::Position& ap
            {"effect", "logs that they do not assign to this broker are set aside, not erased"}});
     }
     content_.logs.clear();
+    must_save_whole_ = true;
     ++changes_;
   }
   content_.position = raft::identify(lineage, applied);
@@ -153,19 +204,27 @@ void LogInventory::follow(const raft::Lineage& lineage, const raft::Position& ap
 void LogInventory::add(const TopicIdPartition& log, const std::string& topic) {
   // A listed log needs the new position too, because it may have been moved away and back.
   content_.logs.try_emplace(log, topic);
+  if (!must_save_whole_) changed_logs_.insert(log);
   ++changes_;
 }
 
-void LogInventory::remove(const TopicIdPartition& log) { changes_ += content_.logs.erase(log); }
+void LogInventory::remove(const TopicIdPartition& log) {
+  if (content_.logs.erase(log) == 0) return;
+  if (!must_save_whole_) changed_logs_.insert(log);
+  ++changes_;
+}
 
 void LogInventory::add_removal(const TopicIdPartition& log, const Uuid& directory,
                                EraseCause cause) {
   content_.removals[{log, directory}] = {content_.logs.at(log), cause};
+  must_save_whole_ = true;
   ++changes_;
 }
 
 void LogInventory::forget_removal(const std::pair<TopicIdPartition, Uuid>& removal) {
-  changes_ += content_.removals.erase(removal);
+  if (content_.removals.erase(removal) == 0) return;
+  must_save_whole_ = true;
+  ++changes_;
 }
 
 Result<> LogInventory::save() {
@@ -176,11 +235,42 @@ Result<> LogInventory::save() {
 
   const std::uint64_t changes = changes_;
   const raft::Term term = content_.position.at.term;
-  // The write has no deadline, because one that has timed out could overtake a later write.
-  TRY(replace_file(env_.disk, inventory_file, content_.encode(), no_deadline));
+  // This bound gives the fewest lines for a save, on average: some 140 for 10,000 logs.
+  if (changed_logs_.size() * changed_logs_.size() > 2 * content_.logs.size())
+    must_save_whole_ = true;
+  TRY(must_save_whole_ ? save_whole() : save_changes());
   changes_saved_ = changes;
   saved_term_ = term;
   return {};
+}
+
+// The writes have no deadline, because one that has timed out could overtake a later write.
+Result<> LogInventory::save_whole() {
+  ++content_.generation;
+  changed_logs_.clear();
+  if (!has_changes_file_) TRY(save_changes());
+  has_changes_file_ = true;
+
+  must_save_whole_ = false;
+  const Result<> saved = replace_file(env_.disk, inventory_file, content_.encode(), no_deadline);
+  if (!saved) must_save_whole_ = true;
+  return saved;
+}
+
+Result<> LogInventory::save_changes() {
+  Inventory changes;
+  changes.owner = content_.owner;
+  changes.generation = content_.generation;
+  changes.position = content_.position;
+  for (const TopicIdPartition& log : changed_logs_) {
+    const auto listed = content_.logs.find(log);
+    if (listed == content_.logs.end()) {
+      changes.dropped.insert(log);
+    } else {
+      changes.logs.insert(*listed);
+    }
+  }
+  return replace_file(env_.disk, inventory_changes_file, changes.encode(), no_deadline);
 }
 
 void LogInventory::save_soon() {

@@ -7,12 +7,17 @@
 // catches up from a snapshot, which has no trace of a deleted topic.
 //
 // The evidence is not kept in the log's own folder, where it would also condemn a copy that an
-// operator puts back. Format: docs/internals/formats/partition.md.
+// operator puts back.
+//
+// A save replaces one of two files: a small one with the latest changes, or, once those are many,
+// the whole inventory. The whole counts only together with its changes. Format:
+// docs/internals/formats/partition.md.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -26,8 +31,9 @@
 namespace faultline {
 
 inline constexpr std::string_view inventory_file = "log-inventory";
+inline constexpr std::string_view inventory_changes_file = "log-inventory-changes";
 
-/// The content of the file.
+/// The content of either file.
 struct Inventory {
   /// A log whose removal was ordered while its data directory was offline.
   struct Removal {
@@ -38,10 +44,14 @@ struct Inventory {
   };
 
   Uuid owner;  // The id of the data directory that the file was written for.
+  /// Counts the whole inventories. The changes have the generation that they continue. A whole
+  /// inventory of generation 0 needs no file of changes.
+  std::int64_t generation = 0;
   /// Invariant: in the history of this entry, each of `logs` was assigned at or before the entry.
   raft::EntryId position;
   std::map<TopicIdPartition, std::string> logs;                   // The value is the topic's name.
   std::map<std::pair<TopicIdPartition, Uuid>, Removal> removals;  // The key has the directory's id.
+  std::set<TopicIdPartition> dropped;  // The logs that the changes remove from the whole.
 
   bool operator==(const Inventory&) const = default;
 
@@ -56,8 +66,8 @@ class LogInventory {
       : env_(env), disk_timeout_(disk_timeout), tasks_(env.tasks) {}
 
   void set_owner(const Uuid& directory) { content_.owner = directory; }
-  /// Reads the file. One that is missing, damaged or of another owner lists nothing. Suspends.
-  /// Errors: as the disk.
+  /// Reads the files. If one is missing, damaged or of another owner, nothing is listed.
+  /// Suspends. Errors: as the disk.
   Result<> load();
   const Inventory& content() const { return content_; }
   /// Returns the name under which any partition of the topic is listed, or nullptr.
@@ -85,6 +95,10 @@ class LogInventory {
   void save_soon();
 
  private:
+  Result<Inventory> read(std::string_view file);
+  Result<> save_whole();
+  Result<> save_changes();
+
   // These members never change.
   Env& env_;
   const Duration disk_timeout_;
@@ -93,6 +107,10 @@ class LogInventory {
   // These members change, and exist only in memory.
   std::uint64_t changes_ = 0;
   std::uint64_t changes_saved_ = 0;
+  /// The logs that were added or removed since the whole inventory was saved.
+  std::set<TopicIdPartition> changed_logs_;
+  bool has_changes_file_ = false;  // Whether the disk has one that suits the whole inventory.
+  bool must_save_whole_ = true;
   raft::Term saved_term_;
   bool has_followed_ = false;
   bool saves_in_background_ = false;

@@ -107,6 +107,7 @@ void ReplicaCluster::spread() {
 
 void ReplicaCluster::learn(Member& member) {
   if (member.learned == records_.size() && member.image.applied() != 0) return;
+  member.replicas->expect(member.image, std::span(records_).subspan(member.learned));
   for (; member.learned < records_.size(); ++member.learned)
     REQUIRE(member.image.apply(records_[member.learned]).has_value());
   member.replicas->learn(member.image, member.epoch);
