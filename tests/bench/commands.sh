@@ -42,6 +42,8 @@ usage: ./dev bench NAME [OPTIONS]
                                   after a kill, beside Apache Kafka
   bench threads [--against FILE]  the busiest thread's and the total processor time for a megabyte,
                                   plain, with zstd and with TLS, beside another build
+  bench stalls [--against FILE]   what keeps a write waiting: administration and failover beside
+                                  10,000 topics, handshakes and connections; beside another build
   bench zookeeper [--alone]       costs, failover and a million znodes, beside Apache ZooKeeper or
                                   alone
   bench hunt [--budget 10m]       seeds and seconds until a blind hunt finds each known bug, by
@@ -101,7 +103,7 @@ cmd_bench() {
     exec "$PYTHON" -B "$ROOT/tests/bench/$1" \
       --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
   fi
-  if [[ ${1:-} =~ ^(costs|partitions|shares|start|threads)$ ]]; then
+  if [[ ${1:-} =~ ^(costs|partitions|shares|stalls|start|threads)$ ]]; then
     need kcat openssl valgrind
     build_program
     exec "$PYTHON" -B "$ROOT/tests/bench/versus" \

@@ -17,6 +17,7 @@ import failover
 import load
 import partitions
 import shares
+import stalls
 import start
 import threads
 from clusters import Failed, Faultline, Kafka
@@ -112,6 +113,7 @@ def parse_options():
             "costs",
             "partitions",
             "shares",
+            "stalls",
             "start",
             "threads",
         ],
@@ -128,12 +130,11 @@ def parse_options():
     parser.add_argument("--alone", action="store_true", help="leave Apache Kafka out")
     parser.add_argument("--plain", action="store_true", help="costs: leave TLS, SASL and ACLs out")
     parser.add_argument(
-        "--dir",
-        default=tempfile.gettempdir(),
-        help="partitions, start, threads: where the brokers keep their logs",
+        "--dir", help="partitions, stalls, start, threads: the logs' folder (stalls: /dev/shm)"
     )
-    parser.add_argument("--against", metavar="PROGRAM", help="threads: another build to measure")
+    parser.add_argument("--against", metavar="PROGRAM", help="stalls, threads: another build")
     parser.add_argument("--runs", type=int, default=8, help="threads: the runs of each load (8)")
+    parser.add_argument("--topics", type=int, default=10_000, help="stalls: how many (10000)")
     parser.add_argument(
         "--kills",
         type=int,
@@ -156,6 +157,9 @@ def parse_options():
             parser.error(f"--{name} must be at least 1")
     if options.gigabytes <= 0:
         parser.error("--gigabytes must be above 0")
+    if options.topics < stalls.FEW_TOPICS:
+        parser.error(f"--topics must be at least {stalls.FEW_TOPICS}")
+    options.dir = options.dir or ("/dev/shm" if options.name == "stalls" else tempfile.gettempdir())
     return options
 
 
@@ -170,6 +174,7 @@ def main():
         "costs": costs.compare,
         "partitions": partitions.measure,
         "shares": shares.compare,
+        "stalls": stalls.measure,
         "start": start.compare,
         "threads": threads.compare,
     }
@@ -180,7 +185,7 @@ def main():
         result["notes"] += notes
         print(json.dumps(result))
     else:
-        peer = "other build" if options.name == "threads" else "Apache Kafka"
+        peer = "other build" if options.name in ("stalls", "threads") else "Apache Kafka"
         print(table(measurements, peer), *notes, sep="\n")
 
 

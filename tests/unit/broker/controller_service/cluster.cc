@@ -135,7 +135,7 @@ controller::ControllerConfig controller_config() {
 }
 
 Cluster::Cluster(ClusterOptions options, std::uint64_t seed)
-    : options_(std::move(options)), world_({.seed = seed}) {
+    : options_(std::move(options)), world_({.seed = seed, .random_schedule = seed % 2 == 0}) {
   for (BrokerId id = 1; id <= options_.controllers; ++id) add(id, true, true, false);
   for (BrokerId id = 11; id <= 10 + options_.brokers; ++id) add(id, false, false, true);
 }

@@ -82,6 +82,7 @@ class Cluster {
     BrokerId id() const { return key.node.value(); }
   };
 
+  /// With an even seed, fibers run in any order, and decisions yield.
   explicit Cluster(ClusterOptions options, std::uint64_t seed = 1);
 
   sim::World& world() { return world_; }

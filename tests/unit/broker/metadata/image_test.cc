@@ -50,6 +50,18 @@ ClusterImage image_of(const std::vector<Record>& records) {
   return image;
 }
 
+TEST_CASE("metadata: records that are encoded in pieces give the same bytes") {
+  for (const std::size_t bytes : {1U, 100U, 100'000U}) {
+    PieceEncoder encoder(a_cluster());
+    std::string joined;
+    std::size_t pieces = 0;
+    for (Slice piece = encoder.next(bytes); !piece.empty(); piece = encoder.next(bytes), ++pieces)
+      joined += as_text(piece);
+    CHECK(joined == as_text(encode(a_cluster())));
+    CHECK((pieces > 1) == (bytes < joined.size()));
+  }
+}
+
 TEST_CASE("metadata: records survive a round trip, and every truncated encoding is rejected") {
   const std::vector<Record> records = a_cluster();
   const Slice bytes = encode(records);

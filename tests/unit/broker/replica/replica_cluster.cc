@@ -8,9 +8,10 @@
 namespace faultline::testing {
 namespace {
 
-sim::Options world_options(std::uint64_t seed) {
+sim::Options world_options(const ReplicaCluster::Options& cluster) {
   sim::Options options;
-  options.seed = seed;
+  options.seed = cluster.seed;
+  options.random_schedule = cluster.random_schedule;
   return options;
 }
 
@@ -64,7 +65,7 @@ ControllerConfig ReplicaCluster::default_controller() {
 ReplicaCluster::ReplicaCluster(Options options)
     : options_(std::move(options)),
       controller_(options_.controller, RandomStream(options_.seed)),
-      world_(world_options(options_.seed)) {
+      world_(world_options(options_)) {
   controller_.lead(world_.now(), {});
   for (BrokerId id = 1; id <= options_.brokers; ++id) {
     const std::string name = "broker-" + std::to_string(id);

@@ -43,6 +43,7 @@ class ReplicaCluster {
   struct Options {
     std::uint64_t seed = 1;
     int brokers = 3;
+    bool random_schedule = false;  // Whether long work yields, and fibers run in any order.
     ReplicasConfig replicas = default_replicas();
     ControllerConfig controller = default_controller();
     std::map<BrokerId, std::string> racks;

@@ -69,6 +69,15 @@ TEST_CASE(
   CHECK(!latencies.quantile(Time(2 * recent_window), 999));
 }
 
+TEST_CASE("recent longest step: it stays for one or two windows") {
+  RecentLongestStep recent;
+  CHECK(recent.read(Time(), {9ms, "slow"}).length == 9ms);
+  CHECK(recent.read(Time(recent_window), {2ms, "quick"}).fiber == "slow");
+  CHECK(recent.read(Time(2 * recent_window), {}).fiber == "quick");
+  CHECK(recent.read(Time(2 * recent_window + 1s), {5ms, "late"}).length == 5ms);
+  CHECK(recent.read(Time(5 * recent_window), {}).length == 0ms);
+}
+
 TEST_CASE("recent ratio: it forgets what is older than two windows") {
   RecentRatio ratio{Time()};
   CHECK(ratio.read(Time(), 0, 0) == 0);

@@ -60,6 +60,23 @@ TEST_CASE(
   CHECK_FALSE(world.has_ready());
 }
 
+TEST_CASE("tasks: the longest step ends at a suspension, and is reported once") {
+  FiberStackPool stacks;
+  TimedWorld world(stacks);
+  world.spawn_root("yields", [&] {
+    for (int i = 0; i < 10; ++i) {
+      world.work(2ms);
+      maybe_yield();
+    }
+  });
+  world.spawn_root("stalls", [&] { world.work(7ms); });
+  world.run();
+  const Tasks::Step longest = world.take_longest_step();
+  CHECK(longest.length == 7ms);
+  CHECK(longest.fiber == "stalls");
+  CHECK(world.take_longest_step().length == 0ms);
+}
+
 TEST_CASE(
     "memory pool: large charges leave space for smaller ones, and the smallest are always "
     "granted") {
