@@ -47,7 +47,7 @@ void Controller::lead(Time now, ClusterImage committed, std::optional<LastContro
   leading_ = true;
   noticed_ = now;
   image_ = std::move(committed);
-  footprint_ = Footprint::of(image_);
+  footprint_ = Footprint::of(image_, config_.pause);
   for (const auto& [id, topic] : image_.topics()) {
     for (const PartitionRecord& partition : topic.partitions) {
       if (partition.leader == metadata::no_broker) leaderless_.insert({id, partition.partition});

@@ -69,9 +69,12 @@ std::int64_t record_bytes_max(const metadata::Record& record) {
   return fixed_record_bytes;
 }
 
-Footprint Footprint::of(const metadata::ClusterImage& image) {
+Footprint Footprint::of(const metadata::ClusterImage& image, const std::function<void()>& pause) {
   Footprint all;
-  for (const auto& [id, topic] : image.topics()) all.add_topic(image, topic, 1);
+  for (const auto& [id, topic] : image.topics()) {
+    all.add_topic(image, topic, 1);
+    pause();
+  }
   const auto add_broker = [&](const std::string& name) {
     all.add_settings(name, image.config(metadata::ConfigScope::broker, name));
   };

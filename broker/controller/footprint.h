@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string_view>
 #include <vector>
@@ -29,7 +30,9 @@ struct MetadataLimits {
 /// addition and -1 for a removal.
 class Footprint {
  public:
-  static Footprint of(const metadata::ClusterImage& image);
+  /// `pause` is called between topics.
+  static Footprint of(
+      const metadata::ClusterImage& image, const std::function<void()>& pause = [] {});
 
   void add_name(std::string_view topic, int times = 1);
   void add_partition(const std::vector<metadata::BrokerId>& replicas, int times = 1);

@@ -214,7 +214,16 @@ const ConfigValues& ClusterImage::config(ConfigScope scope, std::string_view nam
 }
 
 std::vector<Record> ClusterImage::snapshot() const {
-  std::vector<Record> records{SnapshotRecord{applied_}};
+  // Growing the list would take longer than filling it.
+  std::size_t count =
+      2 + brokers_.size() + features_.size() + scram_credentials_.size() + acls_.size();
+  for (const auto& [id, topic] : topics_) count += 1 + topic.partitions.size();
+  for (const auto& [name, values] : configs_) count += values.size();
+  for (const QuotaTable& table : quotas_) count += table.size();
+  std::vector<Record> records;
+  records.reserve(count);
+
+  records.emplace_back(SnapshotRecord{applied_});
   for (const auto& [id, broker] : brokers_) records.emplace_back(broker);
   for (const auto& [id, topic] : topics_) {
     records.emplace_back(TopicRecord{id, topic.name});

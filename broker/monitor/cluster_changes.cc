@@ -159,10 +159,13 @@ void ClusterChanges::merge_summaries(const ClusterChanges& later) {
 }
 
 ClusterChanges changes_of(const std::vector<metadata::Record>& records,
-                          const metadata::ClusterImage& image, const BrokerConfig& config) {
+                          const metadata::ClusterImage& image, const BrokerConfig& config,
+                          void (*pause)()) {
   ChangeFinder finder(image, config);
-  for (const metadata::Record& record : records)
+  for (const metadata::Record& record : records) {
     std::visit([&](const auto& body) { finder.take(body); }, record);
+    if (pause != nullptr) pause();
+  }
   return std::move(finder.found);
 }
 

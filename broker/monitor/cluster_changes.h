@@ -63,9 +63,11 @@ struct ClusterChanges {
   void merge_summaries(const ClusterChanges& later);
 };
 
-/// Returns what `records` change in `image`. `config` is this node's configuration.
+/// Returns what `records` change in `image`. `config` is this node's configuration. `pause` is
+/// called between records, and may suspend if `image` does not change meanwhile.
 ClusterChanges changes_of(const std::vector<metadata::Record>& records,
-                          const metadata::ClusterImage& image, const BrokerConfig& config);
+                          const metadata::ClusterImage& image, const BrokerConfig& config,
+                          void (*pause)() = nullptr);
 
 /// Returns a topic's min.insync.replicas. `defaults` holds the effective topic defaults.
 std::int32_t min_isr_of(const TopicConfig& defaults, const metadata::ClusterImage& image,

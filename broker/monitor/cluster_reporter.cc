@@ -94,7 +94,7 @@ void write_state(Trace& trace, const metadata::ClusterImage& image) {
 
 Result<> ClusterReporter::run(Broker& broker) {
   broker.metadata().on_change([this, &broker] { check_caught_up(broker); });
-  broker.metadata().on_records(
+  broker.metadata().preview_records(
       [this, &broker](const std::vector<metadata::Record>& records) { take(broker, records); });
   check_caught_up(broker);
   for (;;) {
@@ -126,7 +126,8 @@ void ClusterReporter::take(Broker& broker, const std::vector<metadata::Record>& 
   check_caught_up(broker);
   if (!has_caught_up_) return;
 
-  ClusterChanges changes = changes_of(records, broker.image(), broker.config());
+  ClusterChanges changes =
+      changes_of(records, broker.image(), broker.config(), maybe_yield_briefly);
   // When a single-node cluster is told to stop, its partitions go offline. This is not an error.
   if (broker.config().is_alone() &&
       changes.summaries.contains({ChangeKind::broker_leaving, broker.node_id()}))

@@ -4,7 +4,8 @@
 // latest target, so it skips changes that have been superseded.
 //
 // compare() yields between partitions, and the image may change meanwhile. Each partition is
-// compared with the image of that moment, and the next comparison covers the change.
+// compared with the image of that moment, and the next comparison covers the change. After a
+// failover of thousands of partitions, producers wait for few of them, so those go first.
 #include <algorithm>
 #include <utility>
 
@@ -20,6 +21,8 @@ constexpr TracePoint epoch_behind{"replicas.metadata_behind_log", TraceLevel::wa
 
 // A step that has failed, for example because the disk is full, is retried after this pause.
 constexpr Duration job_retry_pause = 1s;
+// An idle partition waits at most this long for others to take over, whose disk may have stalled.
+constexpr Duration takeover_turn_timeout = 2s;
 
 replication::PartitionState state_of(const metadata::PartitionRecord& record) {
   return {.leader = record.leader,
@@ -59,14 +62,14 @@ void Replicas::follow_metadata() {
     news_.reset();
     compare();
     spawn_jobs();
-    maybe_yield();
+    maybe_yield_briefly();
   }
 }
 
 void Replicas::spawn_jobs() {
   for (const auto& job : std::exchange(new_jobs_, {})) {
     jobs_.spawn("replicas.change", [this, job] { work_on(job.first, job.second); });
-    maybe_yield();
+    maybe_yield_briefly();
   }
 }
 
@@ -75,13 +78,15 @@ void Replicas::compare() {
   const metadata::BrokerEpoch epoch = self_epoch_;
   if (std::exchange(compared_epoch_, epoch) != epoch) uncompared_.note_everything();
 
-  bool is_complete = compare_all(uncompared_.take(*image_)) && self_epoch_ == epoch;
+  const std::vector<metadata::PartitionRange> ranges = uncompared_.take(*image_);
+  bool is_complete =
+      compare_all(ranges, Which::in_use) && compare_all(ranges, Which::all) && self_epoch_ == epoch;
   if (is_complete) {
     forget_unassigned_logs();
     note_reports_done();
     std::vector<metadata::PartitionRange> again;
     for (const TopicIdPartition& id : std::exchange(stuck_, {})) again.push_back({id, id});
-    is_complete = compare_all(again);
+    is_complete = compare_all(again, Which::all);
     directory_.inventory().save_soon();
   }
   if (!is_complete) uncompared_.note_everything();
@@ -98,22 +103,32 @@ void Replicas::compare() {
 
 /// Compares the partitions in `ranges`. Suspends. Returns false, and stops, if the metadata lack
 /// this broker's registration.
-bool Replicas::compare_all(const std::vector<metadata::PartitionRange>& ranges) {
+bool Replicas::compare_all(const std::vector<metadata::PartitionRange>& ranges, Which which) {
   if (!follow_image()) return false;
   KnownSettings settings;
   for (const metadata::PartitionRange& range : ranges) {
     for (std::optional<TopicIdPartition> id = first_to_compare(range.first);
          id && *id <= range.last; id = first_to_compare({id->topic_id, id->partition + 1})) {
-      compare_partition(*id, settings);
+      if (which == Which::all) {
+        compare_partition(*id, settings);
+      } else if (const auto slot = slots_.find(*id); slot != slots_.end()) {
+        slot->second.is_in_use = has_grown(slot->second);
+        if (slot->second.is_in_use) compare_partition(*id, settings);
+      }
 
       const std::pair before(image_->applied(), self_epoch_);
       spawn_jobs();
-      maybe_yield();
+      maybe_yield_briefly();
       if (std::pair(image_->applied(), self_epoch_) != before && !follow_image()) return false;
       if (*id == range.last || id->partition == INT32_MAX) break;
     }
   }
   return true;
+}
+
+/// Returns whether the log has got records since its last comparison.
+bool Replicas::has_grown(const Slot& slot) {
+  return slot.partition != nullptr && slot.partition->log_end_offset() != slot.compared_end;
 }
 
 /// Updates what all partitions share. Returns whether this broker is registered.
@@ -171,6 +186,7 @@ void Replicas::compare_partition(const TopicIdPartition& id, KnownSettings& sett
                 take_throttle_lists(id.topic_id, settings_of(topic))};
   Slot& slot = slots_[id];
   if (!slot.target) directory_.inventory().add(id, topic);
+  if (slot.partition != nullptr) slot.compared_end = slot.partition->log_end_offset();
   const bool brokers_changed =
       std::exchange(slot.broker_changes, broker_changes_) != broker_changes_;
   const bool same_state = slot.target &&
@@ -287,7 +303,7 @@ void Replicas::work_on(const TopicIdPartition& id, std::int64_t since) {
     Slot& slot = slots_.at(id);  // The slot's address is stable while its job runs.
     if (slot.bad_log) mark_attempted();
     const std::uint64_t version = slot.version;
-    const Result<> done = slot.target ? step(id, slot) : remove(id, slot);
+    const Result<> done = slot.target ? step_in_turn(id, slot) : remove(id, slot);
     if (!done && done.error() == Errc::cancelled) return;
     if (!done) {
       const std::string name = to_string(slot.name);
@@ -323,6 +339,19 @@ void Replicas::report_failed_step(const TopicIdPartition& id, const Slot& slot) 
   if (state.leader == replication::no_broker || state.leader == config_.broker_id) return;
   if (replication::contains(state.isr, config_.broker_id))
     fetcher_of(state.leader).report_unwritable(id, state.leader_epoch);
+}
+
+/// Calls step(). An idle partition that is to lead first waits until few others are taking over.
+Result<> Replicas::step_in_turn(const TopicIdPartition& id, Slot& slot) {
+  const replication::PartitionState& state = slot.target->state;
+  const bool takes_over = slot.partition != nullptr && state.leader == config_.broker_id &&
+                          slot.partition->leader_epoch() != state.leader_epoch;
+  if (!takes_over || slot.is_in_use) return step(id, slot);
+
+  const Result<> turn = idle_takeovers_.acquire(1, after(env_.clock.now(), takeover_turn_timeout));
+  if (!turn && turn.error() == Errc::cancelled) return turn;
+  const HeldPermits permit(idle_takeovers_, turn ? 1 : 0);
+  return slot.target ? step(id, slot) : Result<>();
 }
 
 /// Moves one partition towards its target. Suspends, so the target may have changed on return.

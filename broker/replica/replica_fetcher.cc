@@ -223,6 +223,7 @@ void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& respon
   bool lagging_got_records = false;
   for (const auto& topic : response.responses) {
     for (const auto& result : topic.partitions) {
+      maybe_yield_briefly();
       const TopicIdPartition id{topic.topic_id, result.partition_index};
       const auto asked = asked_.find(id);
       if (asked == asked_.end()) continue;
@@ -253,7 +254,10 @@ void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& respon
       partition.fetched(asked->second.position, result);
     }
   }
-  for (const TopicIdPartition& id : round.named) take_in_omitted(id);
+  for (const TopicIdPartition& id : round.named) {
+    maybe_yield_briefly();
+    take_in_omitted(id);
+  }
 
   // If only in-sync partitions got records, let out-of-sync partitions go first for one request.
   late_first_ = in_sync_got_records && !lagging_got_records && !late_first_;

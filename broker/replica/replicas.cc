@@ -349,6 +349,7 @@ void Replicas::tick_leaders() {
     for (const TopicIdPartition& id : std::exchange(want_tick_, {})) {
       const auto slot = slots_.find(id);
       if (slot != slots_.end() && slot->second.partition != nullptr) slot->second.partition->tick();
+      maybe_yield_briefly();
     }
   }
 }
@@ -400,6 +401,7 @@ Result<> Replicas::close() {
       const Result<> one = partition->edit_log()->close();
       if (closed && !one) closed = one;
     });
+    maybe_yield_briefly();
   }
   closings.join();
   return closed;

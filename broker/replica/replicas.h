@@ -217,7 +217,10 @@ class Replicas {
     bool job_runs = false;
     std::uint64_t version = 0;        // The version of the target.
     std::int64_t broker_changes = 0;  // The value of broker_changes_ that the partition has learnt.
+    std::int64_t compared_end = 0;    // The log's end when it was last compared.
+    bool is_in_use = false;           // Whether the log had grown between the last two comparisons.
   };
+  enum class Which : std::uint8_t { in_use, all };
   /// The settings of the topic that was compared last, so that its partitions share the work.
   struct KnownSettings {
     Uuid topic;
@@ -269,7 +272,8 @@ class Replicas {
   // reconcile.cc
   void follow_metadata();
   void compare();
-  bool compare_all(const std::vector<metadata::PartitionRange>& ranges);
+  bool compare_all(const std::vector<metadata::PartitionRange>& ranges, Which which);
+  static bool has_grown(const Slot& slot);
   bool follow_image();
   void learn_brokers();
   std::optional<TopicIdPartition> first_to_compare(const TopicIdPartition& from) const;
@@ -285,6 +289,7 @@ class Replicas {
   void start_job(const TopicIdPartition& id, Slot& slot);
   void work_on(const TopicIdPartition& id, std::int64_t since);
   void report_failed_step(const TopicIdPartition& id, const Slot& slot);
+  Result<> step_in_turn(const TopicIdPartition& id, Slot& slot);
   Result<> step(const TopicIdPartition& id, Slot& slot);
   Result<> make(const TopicIdPartition& id, Slot& slot, const Target& target);
   Result<> remove(const TopicIdPartition& id, Slot& slot);
@@ -341,6 +346,8 @@ class Replicas {
   metadata::BrokerEpoch compared_epoch_ = metadata::no_broker_epoch;
   /// The partitions whose job has ended short of the target. Each comparison tries them again.
   std::set<TopicIdPartition> stuck_;
+  // A new leader saves its epoch. Thousands of idle ones at once would delay the partitions in use.
+  Semaphore idle_takeovers_{16};
   TaskGroup jobs_;
   TaskGroup tasks_;  // This member is declared last, because its fibers use all other members.
 };

@@ -50,7 +50,8 @@ void write_longest_step(MetricsPage& page, const Tasks::Step& step) {
              "The longest time, in the last minute, for which one task kept the thread that serves "
              "requests.")
       .add(std::chrono::duration<double>(step.length).count());
-  page.gauge("faultline_longest_step_info", "Always 1; the label names that task.")
+  page.gauge("faultline_longest_step_info",
+             "Always 1; the label names the task with the longest step.")
       .add(1, Labels().with("task", step.fiber));
 }
 

@@ -116,6 +116,12 @@ void maybe_yield_before(Duration expected) {
   fiber->tasks().maybe_yield(expected);
 }
 
+void maybe_yield_briefly() {
+  Fiber* fiber = Fiber::current();
+  ENSURE(fiber != nullptr);
+  fiber->tasks().maybe_yield_briefly();
+}
+
 Result<> yield() {
   Fiber* fiber = Fiber::current();
   ENSURE(fiber != nullptr);

@@ -155,5 +155,9 @@ Result<> yield();
 void maybe_yield();
 /// Like maybe_yield(), for use before a step whose estimated duration is `expected`.
 void maybe_yield_before(Duration expected);
+/// Like maybe_yield(), for long work that the cluster waits for, such as a failover. The fiber lets
+/// others run after each millisecond of its own work, but continues before those that have called
+/// maybe_yield(), however many they are.
+void maybe_yield_briefly();
 
 }  // namespace faultline

@@ -171,6 +171,11 @@ void Tasks::maybe_yield(Duration expected) {
   if (fiber.is_dropped()) unwind(fiber);
 }
 
+void Tasks::maybe_yield_briefly() {
+  if (stopwatch_ == nullptr) return maybe_yield({});
+  if (stopwatch_->now() - resumed_at_ >= turn_length) yield_current();
+}
+
 // Runs the yielded fibers for one turn. Ready fibers have priority, because a short request passes
 // through several of them, but they delay the yielded fibers by at most one turn.
 void Tasks::resume_yielded() {

@@ -76,6 +76,7 @@ class Tasks {
   void set_stopwatch(const Clock& stopwatch) { stopwatch_ = &stopwatch; }
   /// See maybe_yield() in runtime/sync.h.
   void maybe_yield(Duration expected);
+  void maybe_yield_briefly();
 
   /// How long fibers have run, by the stopwatch.
   Duration busy_time() const { return busy_time_; }

@@ -28,7 +28,7 @@ bool takes_entries(const raft::Core& core) {
 }
 
 controller::ControllerConfig with_yields(controller::ControllerConfig config) {
-  config.pause = maybe_yield;
+  config.pause = maybe_yield_briefly;
   return config;
 }
 

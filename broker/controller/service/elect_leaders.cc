@@ -62,6 +62,7 @@ ElectLeadersResponse decide(Controller& controller, const ElectLeadersRequest& r
     ElectLeadersResponse::Topic responses;
     responses.topic = topic.topic;
     for (const std::int32_t index : topic.partitions) {
+      maybe_yield_briefly();
       const Outcome<> elected = elect(controller, topic.topic, index, *election);
       if (all && !elected && elected.error().code == ErrorCode::election_not_needed) continue;
       auto& result = responses.partition_result.emplace_back();

@@ -50,6 +50,7 @@ Result<> MetadataLog::apply(const raft::Entry& entry) {
   Result<> outcome;
   if (const auto* command = std::get_if<raft::Command>(&entry.body)) {
     const std::vector<metadata::Record> records = TRY(metadata::decode(command->data));
+    maybe_yield_briefly();
     for (const auto& listener : records_listeners_) listener(records);
     for (const metadata::Record& record : records) {
       if (const Result<> fits = image_.apply(record); !fits)

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <list>
 #include <vector>
 
 #include "base/result.h"
@@ -30,6 +31,11 @@ class MetadataLog final : public quorum::StateMachine {
   void on_records(std::function<void(const std::vector<metadata::Record>&)> listener) {
     records_listeners_.push_back(std::move(listener));
   }
+  /// Like on_records(), but `listener` is called before those listeners, and may yield. The image
+  /// does not change meanwhile.
+  void preview_records(std::function<void(const std::vector<metadata::Record>&)> listener) {
+    records_listeners_.push_front(std::move(listener));
+  }
   /// Suspends until image().applied() is at least `applied`. Errors: timed_out, cancelled.
   Result<> wait_applied(std::int64_t applied, Time deadline);
 
@@ -43,6 +49,7 @@ class MetadataLog final : public quorum::StateMachine {
   Result<> check_snapshot(const Slice& snapshot) const override;
   Result<> reset(const raft::Position& last, const Slice& snapshot) override;
   Result<> apply(const raft::Entry& entry) override;
+  bool yields_in_apply() const override { return true; }
   quorum::SnapshotPieces snapshot() override;
   void stepped() override;
   std::string registered_address(raft::NodeId node) const override;
@@ -51,7 +58,8 @@ class MetadataLog final : public quorum::StateMachine {
   metadata::ClusterImage image_;
   raft::Position position_;
   std::vector<std::function<void()>> listeners_;
-  std::vector<std::function<void(const std::vector<metadata::Record>&)>> records_listeners_;
+  // This is a list, because a listener may be added while another one yields.
+  std::list<std::function<void(const std::vector<metadata::Record>&)>> records_listeners_;
   Condition changed_;
 };
 

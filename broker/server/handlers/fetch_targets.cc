@@ -52,6 +52,7 @@ std::vector<FetchTarget> find_targets(HandlerContext context, const FetchRequest
 
     const bool forbidden = is_checked(context) && is_forbidden(context, topic, version);
     for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
+      if (context.caller.is_node) maybe_yield_briefly();
       const FetchRequest::Topic::Partition& wanted = topic.partitions[i];
       FetchedPartition& result = responses.partitions[i];
       result.partition_index = wanted.partition;

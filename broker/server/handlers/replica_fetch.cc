@@ -95,6 +95,7 @@ void read_targets(HandlerContext context, const std::vector<FetchTarget>& target
                   const Fetcher& fetcher, std::size_t budget) {
   bool nothing_yet = true;
   for (const FetchTarget& target : targets) {
+    maybe_yield_briefly();
     if (throttled_until(context, target)) {
       // Read no records, but still record the follower's position.
       read_target(context, target, fetcher, /*max_bytes=*/0, /*at_least_one=*/false);
@@ -148,7 +149,8 @@ Result<std::optional<FetchResult>> handle_replica_fetch(HandlerContext context,
   };
 
   TRY(read());
-  if (all_were_read(response.response) && record_bytes(response.response) < min_bytes) {
+  if (all_were_read(response.response) && record_bytes(response.response) < min_bytes &&
+      context.env.clock.now() < deadline) {
     TRY(long_poll(context, targets, Reader::follower, wait, deadline,
                   [&] { return has_records() || have_new_bounds_for(fetcher.replica, targets); }));
     const Time give_up = std::min(deadline, after(context.env.clock.now(), records_timeout));

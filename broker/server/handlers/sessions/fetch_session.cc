@@ -112,6 +112,7 @@ replication::FollowerFetch FetchSession::position_of(const Entry& entry) const {
 Result<std::optional<FetchResult>> FetchSession::serve(HandlerContext context,
                                                        const protocol::FetchRequest& request,
                                                        protocol::Version version) {
+  constexpr std::size_t waiting_partitions_max = 100;
   const auto handler = fetcher_.is_replica() ? handle_replica_fetch : handle_consumer_fetch;
   wait_.deadline = poll_deadline(context, request);
   // Each round has more active partitions than the previous round, so the loop terminates.
@@ -120,6 +121,10 @@ Result<std::optional<FetchResult>> FetchSession::serve(HandlerContext context,
     wait_.has_partitions_at_rest = active_.size() < entries_.size();
     std::optional<FetchResult> result =
         TRY(handler(context, request_for_active(request), version, wait_));
+    // Only a response lets partitions rest. Without one, a change of thousands of partitions would
+    // have each round read all that the earlier rounds have read.
+    if (!result && active_.size() > waiting_partitions_max)
+      wait_.deadline = context.env.clock.now();
     if (!result || empty()) continue;
     reduce(context, result->response,
            fetcher_.is_replica() ? Reader::follower : consumer_with(request.isolation_level));

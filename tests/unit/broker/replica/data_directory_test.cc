@@ -109,9 +109,10 @@ TEST_CASE("data directory: an inventory with a valid checksum and a bad line is 
         EraseCause::replica_moved);
   for (const std::string& line : std::vector<std::string>{
            "generation -1", "generation x", "dropped " + id, "dropped x 0", "dropped " + id + " -1",
-"dropped " + id + " 1x", "owner x", "position 1 2 3", "position -1 2 3 4", "position 2147483648 2 3 4",
-           "log x orders-0", "log " + id + " orders", "erased" + log + id + moved,
-           "removed" + log + "x" + moved, "removed" + log + id + " x"}) {
+           "dropped " + id + " 1x", "owner x", "position 1 2 3", "position -1 2 3 4",
+           "position 2147483648 2 3 4", "log x orders-0", "log " + id + " orders",
+           "erased" + log + id + moved, "removed" + log + "x" + moved,
+           "removed" + log + id + " x"}) {
     CAPTURE(line);
     CHECK(decode(line).error() == Errc::corrupt);
   }

@@ -160,6 +160,29 @@ TEST_CASE("differences: following them gives the replicas that the whole image a
   }
 }
 
+TEST_CASE("differences: when all partitions change, those with recent writes go first") {
+  std::vector<std::string> compared;
+  ReplicaCluster::Options options;
+  options.brokers = 1;
+  options.replicas.topic_config = [&](const ClusterImage& image, std::string_view topic) {
+    compared.emplace_back(topic);
+    return settings_in(image, topic);
+  };
+  ReplicaCluster cluster(options);
+  for (int i = 0; i < 10; ++i) cluster.topic("topic-" + std::to_string(i), {1});
+  const metadata::TopicImage last = cluster.image().topics().rbegin()->second;
+  REQUIRE(cluster.produce_now(1, {last.id, 0}, "a") == ErrorCode::none);
+
+  compared.clear();
+  REQUIRE(cluster.controller()
+              .alter_config(ConfigScope::broker, "", {{"message.max.bytes", "1000"}}, false)
+              .has_value());
+  cluster.commit();
+  cluster.run_for(1s);
+  REQUIRE(compared.size() >= 10);
+  CHECK(compared.front() == last.name);
+}
+
 TEST_CASE("differences: the work for one topic's changes does not grow with the other topics") {
   const Work few = work_beside(10);
   const Work many = work_beside(200);

@@ -60,6 +60,31 @@ TEST_CASE(
   CHECK_FALSE(world.has_ready());
 }
 
+TEST_CASE("maybe_yield_briefly: among a hundred busy fibers the work gets half of the time") {
+  FiberStackPool stacks;
+  TimedWorld world(stacks);
+  for (int i = 0; i < 100; ++i) {
+    world.spawn_root("busy", [&] {
+      for (;;) {
+        maybe_yield();
+        world.work(500us);
+      }
+    });
+  }
+  bool done = false;
+  world.spawn_root("urgent", [&] {
+    for (int i = 0; i < 2000; ++i) {
+      world.work(100us);
+      maybe_yield_briefly();
+    }
+    done = true;
+  });
+  while (!done) world.run_ready();
+  CHECK(world.now() - Time() <= 410ms);
+  CHECK(world.take_longest_step().length <= 2ms);
+  world.drop_all();
+}
+
 TEST_CASE("tasks: the longest step ends at a suspension, and is reported once") {
   FiberStackPool stacks;
   TimedWorld world(stacks);
