@@ -102,7 +102,7 @@ void Replicas::compare() {
 }
 
 /// Compares the partitions in `ranges`. Suspends. Returns false, and stops, if the metadata lack
-/// this broker's registration.
+/// this broker's registration, or the broker resigns.
 bool Replicas::compare_all(const std::vector<metadata::PartitionRange>& ranges, Which which) {
   if (!follow_image()) return false;
   KnownSettings settings;
@@ -119,6 +119,7 @@ bool Replicas::compare_all(const std::vector<metadata::PartitionRange>& ranges, 
       const std::pair before(image_->applied(), self_epoch_);
       spawn_jobs();
       maybe_yield_briefly();
+      if (tasks_.cancelled()) return false;
       if (std::pair(image_->applied(), self_epoch_) != before && !follow_image()) return false;
       if (*id == range.last || id->partition == INT32_MAX) break;
     }

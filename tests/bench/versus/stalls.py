@@ -134,12 +134,12 @@ class Crowded(Faultline):
         return sum(map(thread_ms, self.pids.values()))
 
     def wait_until_idle(self):
-        """Idle brokers use a few percent of a core, also for the small writes."""
+        """The small writes alone take each broker up to a tenth of a core."""
 
         def is_idle():
             before = self.thread_ms()
             time.sleep(1)
-            return self.thread_ms() - before < 150
+            return self.thread_ms() - before < 300
 
         wait_for("the brokers to be idle", is_idle)
 

@@ -128,7 +128,7 @@ Result<std::optional<FetchResult>> FetchSession::serve(HandlerContext context,
     if (!result || empty()) continue;
     reduce(context, result->response,
            fetcher_.is_replica() ? Reader::follower : consumer_with(request.isolation_level));
-    return result;
+    if (!empty()) return result;
   }
   return std::optional<FetchResult>();
 }
@@ -153,13 +153,16 @@ protocol::FetchRequest FetchSession::request_for_active(
   return whole;
 }
 
-/// Removes from the response the partitions that have nothing new for the client. Does not suspend.
+/// Removes from the response the partitions that have nothing new for the client. May yield, and
+/// stops if the session ends meanwhile.
 void FetchSession::reduce(HandlerContext context, protocol::FetchResponse& response,
                           Reader reader) {
   for (protocol::FetchResponse::Topic& topic : response.responses) {
     Key key{topic.topic_id, topic.topic};
     std::vector<protocol::FetchResponse::Topic::Partition> news;
     for (protocol::FetchResponse::Topic::Partition& result : topic.partitions) {
+      if (fetcher_.is_replica()) maybe_yield_briefly();
+      if (empty()) return;
       key.partition = result.partition_index;
       if (take_result(context, entries_.at(key), result, reader)) news.push_back(std::move(result));
     }
