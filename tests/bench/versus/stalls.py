@@ -263,7 +263,8 @@ def measure_cluster(program, directory, topics, found):
 
 
 def shake_hands_at_once(context, connections):
-    waiting = {}
+    """Returns how many handshakes the broker has refused, as it does beyond its budget for them."""
+    waiting, refused = {}, 0
     for connection in connections:
         connection.setblocking(False)
         secured = context.wrap_socket(
@@ -276,15 +277,20 @@ def shake_hands_at_once(context, connections):
 
     while ready:
         for descriptor in ready:
-            with contextlib.suppress(ssl.SSLWantReadError):
+            try:
                 waiting[descriptor].do_handshake()
-                del waiting[descriptor]
-                poll.unregister(descriptor)
+            except ssl.SSLWantReadError:
+                continue
+            except ssl.SSLEOFError, ConnectionError:
+                refused += 1
+            del waiting[descriptor]
+            poll.unregister(descriptor)
         ready = [one for one, _ in poll.poll(TIMEOUT_SECONDS * 1000)] if waiting else []
     if waiting:
         raise Failed(f"{len(waiting)} handshakes have not ended")
     for secured in everyone:
         secured.close()
+    return refused
 
 
 def measure_connections(program, directory, found):
@@ -302,10 +308,11 @@ def measure_connections(program, directory, found):
         broker.admin("topic", "create", "own")
         targets = [(broker.addresses["PLAINTEXT"], broker.pid, "own")]
         with small_writes(found, f"{HANDSHAKES} TLS handshakes", targets):
-            shake_hands_at_once(
+            refused = shake_hands_at_once(
                 ssl.create_default_context(cafile=certificate.path),
                 [connect(broker.addresses["SSL"]) for _ in range(HANDSHAKES)],
             )
+        found.append(Measurement("refused for max.login.cpu.percent", refused, "handshakes"))
         with (
             small_writes(found, f"{CONNECTIONS:,} connections", targets),
             contextlib.ExitStack() as held,
