@@ -2,7 +2,7 @@
 //
 //   TOPIC-INDEX/, deleted~ID/  a log, and one that is being removed (log_folders.h)
 //   stray~NAME~NUMBER/         what the broker cannot account for (stray_logs.h)
-//   log-inventory              which logs the broker was assigned (log_inventory.h)
+//   log-inventory[-changes]    which logs the broker was assigned (log_inventory.h)
 //   durable-extents            how far each log is durable (durable_extents.h)
 //   log-placement/             which logs lie in other directories than the first
 //                              (log_directories.h)

@@ -77,7 +77,6 @@ void Connection::run(tls::TlsStream* secure) {
     const Result<> ended =
         secure == nullptr || begin_tls(*secure) ? read_requests() : Error(Errc::closed);
     trace_end("reader", ended);
-    if (!caller_.is_node) maybe_yield();  // Thousands of connections may end at once.
     caller_.polls.end();
     in_flight_.close();
   });

@@ -86,7 +86,6 @@ Result<> ConnectionServer::accept_from(const NamedListener& listener) {
     Result<std::unique_ptr<Stream>> accepted = listener.socket->accept(no_deadline);
     if (accepted) {
       serve(std::move(*accepted), listener);
-      if (!starter_.is_for_nodes()) maybe_yield();
     } else if (accepted.error() == Errc::cancelled || accepted.error() == Errc::closed) {
       if (!stopping_) return accepted.error();
     } else {
