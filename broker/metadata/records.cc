@@ -31,12 +31,12 @@ bool read_record(codec::Reader& reader, std::size_t type, Record& record) {
   }
 }
 
-void write_head(codec::Encoder& encoder, std::size_t records) {
+void write_list_head(codec::Encoder& encoder, std::size_t records) {
   encoder.integer(format_version);
   encoder.uvarint(static_cast<std::uint32_t>(records));
 }
 
-void write_record(codec::Encoder& encoder, const Record& record) {
+void write_listed(codec::Encoder& encoder, const Record& record) {
   encoder.integer(static_cast<std::uint8_t>(record.index()));
   std::visit([&](const auto& body) { codec::write(encoder, body, format); }, record);
 }
@@ -50,17 +50,17 @@ Slice bytes_of_records(codec::Encoder encoder) {
 
 Slice encode(std::span<const Record> records) {
   codec::Encoder encoder;
-  write_head(encoder, records.size());
-  for (const Record& record : records) write_record(encoder, record);
+  write_list_head(encoder, records.size());
+  for (const Record& record : records) write_listed(encoder, record);
   return bytes_of_records(std::move(encoder));
 }
 
 Slice PieceEncoder::next(std::size_t bytes) {
   codec::Encoder encoder;
-  if (!std::exchange(has_begun_, true)) write_head(encoder, records_.size());
+  if (!std::exchange(has_begun_, true)) write_list_head(encoder, records_.size());
   while (encoded_ < records_.size() && encoder.size() < std::max<std::size_t>(bytes, 1)) {
     // The record's memory is freed here, and not all at once at the end.
-    write_record(encoder, std::exchange(records_[encoded_++], {}));
+    write_listed(encoder, std::exchange(records_[encoded_++], {}));
   }
   return bytes_of_records(std::move(encoder));
 }

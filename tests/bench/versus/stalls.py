@@ -44,20 +44,14 @@ def thread_ms(pid):
     return int(Path(f"/proc/{pid}/task/{pid}/schedstat").read_text().split()[0]) / 1e6
 
 
-def own_delay_ms():
-    """The time for which this process has waited for a processor."""
-    return int(Path("/proc/self/schedstat").read_text().split()[1]) / 1e6
-
-
 def write_until_killed(address, pid, topic, worst_ms, writes):
     write = requests.small_write(topic)
     with connect(address) as connection:
         while True:
-            # The thread may work for others while the response waits for this process.
-            before = -own_delay_ms() + thread_ms(pid)
+            before = thread_ms(pid)
             if not write(connection):
                 raise Failed(f"a write to {topic} was refused")
-            worst_ms.value = max(worst_ms.value, thread_ms(pid) - own_delay_ms() - before)
+            worst_ms.value = max(worst_ms.value, thread_ms(pid) - before)
             writes.value += 1
             time.sleep(0.004)
 
@@ -319,6 +313,7 @@ def measure_connections(program, directory, found):
                 [connect(broker.addresses["SSL"]) for _ in range(HANDSHAKES)],
             )
         found.append(Measurement("refused for max.login.cpu.percent", refused, "handshakes"))
+        # The writer starts first, or it would inherit the connections and keep them open.
         with (
             small_writes(found, f"{CONNECTIONS:,} connections", targets),
             contextlib.ExitStack() as held,
