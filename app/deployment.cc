@@ -68,6 +68,9 @@ class ApplicationsDeployment final : public Deployment {
 
   void start_workload() override { applications_->start_workload(); }
   bool drive_workload() override { return applications_->drive_workload(); }
+  StepPerformer* step_performer() override {
+    return cluster_ != nullptr ? cluster_->step_performer() : nullptr;
+  }
   void stop_workload() override { applications_->stop_workload(); }
   void settle() override { applications_->settle(); }
   void audit() override { applications_->audit(); }

@@ -79,6 +79,7 @@ class OwnServers final : public Deployment {
   bool set_up() override { return servers_->await_ready() && own_->set_up(); }
   void start_workload() override { own_->start_workload(); }
   bool drive_workload() override { return own_->drive_workload(); }
+  StepPerformer* step_performer() override { return own_->step_performer(); }
   void stop_workload() override { own_->stop_workload(); }
   void settle() override {
     if (servers_->await_ready()) own_->settle();

@@ -72,6 +72,15 @@ bool KafkaDeployment::drive_workload() {
   return std::ranges::any_of(clients_->workloads(), &Workload::drive);
 }
 
+void KafkaDeployment::begin(const StepKind& kind, const Spec& arguments, End end) {
+  StepPerformer* performer = nullptr;
+  for (const auto& workload : clients_->workloads()) {
+    if (performer == nullptr) performer = workload->performer_of(kind);
+  }
+  ENSURE(performer != nullptr);
+  performer->begin(kind, arguments, std::move(end));
+}
+
 bool KafkaDeployment::check_episode() {
   if (!servers_->await_ready()) return false;
   const Time healed = state_->now();

@@ -6,12 +6,13 @@
 #include <optional>
 
 #include "harness/run/servers.h"
+#include "harness/steps/performer.h"
 #include "harness/systems/kafka/cluster/property_monitor.h"
 #include "harness/systems/kafka/findings.h"
 
 namespace faultline::harness {
 
-class KafkaDeployment : public Deployment {
+class KafkaDeployment : public Deployment, private StepPerformer {
  public:
   /// Requires: `deployment` belongs to a Kafka scenario.
   static KafkaDeployment& of(Deployment& deployment) {
@@ -21,6 +22,7 @@ class KafkaDeployment : public Deployment {
   bool set_up() override;
   void start_workload() override;
   bool drive_workload() override;
+  StepPerformer* step_performer() override { return this; }
   bool check_episode() override;
   void stop_workload() override;
   void settle() override;
@@ -69,6 +71,9 @@ class KafkaDeployment : public Deployment {
   Run& run_;
 
  private:
+  /// Passes the step to the workload that owns its kind.
+  void begin(const StepKind& kind, const Spec& arguments, End end) override;
+
   const std::unique_ptr<RunState> state_;
   Servers* servers_ = nullptr;
   PropertyMonitor properties_;

@@ -26,6 +26,7 @@ class KafkaSystem : public System,
   std::optional<bool> applies_rule(const Scenario& scenario,
                                    const checkers::Rule& rule) const override;
   std::vector<std::string>* forbidden_rules(Scenario& scenario) const override;
+  std::vector<const StepKind*> step_kinds() const override;
 
   void sample(SampledScenario& sampled) const override;
 
