@@ -529,6 +529,8 @@ constexpr std::array built_in_rules{
     Rule{anomaly::property_violated, safety, "harness",
          "the command of a [[property]] of the scenario finds no violation in the history",
          "docs/guides/testing/properties.md"},
+    Rule{anomaly::model_violated, safety, "harness",
+         "the model of a test accepts the outcomes of its steps", "docs/reference/steps.md"},
     Rule{anomaly::property_not_checked, unknown, "harness",
          "the command of a [[property]] runs to its end", "docs/guides/testing/properties.md"},
     Rule{anomaly::not_checked, unknown, "harness", "the history of the workload can be checked",

@@ -239,6 +239,7 @@ inline constexpr std::string_view server_exited = "server-exited";
 inline constexpr std::string_view write_stall = "write-stall";
 inline constexpr std::string_view slow_produce = "slow-produce";
 inline constexpr std::string_view bound_exceeded = "bound-exceeded";
+inline constexpr std::string_view model_violated = "model-violated";
 inline constexpr std::string_view property_violated = "property-violated";
 inline constexpr std::string_view property_not_checked = "property-not-checked";
 inline constexpr std::string_view not_checked = "not-checked";

@@ -24,7 +24,7 @@ void sort_commands(CLI::App& app) {
   list("Test your application or your Kafka",
        {"init", "app", "debug", "assess", "verify", "conformance", "doctor"});
   list("Simulate scenarios, and explain failures",
-       {"run", "shrink", "why", "report", "known-bugs", "hunt"});
+       {"run", "shrink", "why", "report", "known-bugs", "hunt", "drive"});
   list("Check recorded histories", {"check", "convert"});
   list("Run servers", {"cluster", "broker", "zookeeper", "format", "key"});
   list("Repair a server's data directory", {"salvage", "stray", "recover"});

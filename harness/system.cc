@@ -5,6 +5,7 @@
 #include "base/shell_quote.h"
 #include "harness/faults/fault_reach.h"
 #include "harness/run/run.h"
+#include "harness/steps/step_runner.h"
 
 namespace faultline::harness {
 namespace {
@@ -75,16 +76,23 @@ std::vector<std::string> Reporting::settings_in_words(const Scenario& sampled) c
 
 RunResult System::run(const SampledScenario& sampled, const RunOptions& options) const {
   sim::World world(world_options_of(sampled, options));
-  Run run(world, sampled, options);
+  std::optional<StepRunner> steps;
+  if (!sampled.scenario.steps.empty()) steps.emplace(sampled, options);
+  Run run(world, steps ? steps->sampled() : sampled, options);
   const std::unique_ptr<Deployment> deployment = options.deploy ? options.deploy(run) : deploy(run);
-  if (run.begin(*deployment)) {
-    run.work();
-    run.settle();
-  }
+  const bool is_ready = run.begin(*deployment);
+  if (is_ready) steps ? steps->work(run, *deployment) : run.work();
 
-  run.measure();
-  deployment->check();
-  RunResult result = run.conclude();
+  RunResult result;
+  if (steps && steps->is_discarded()) {
+    result = std::move(run.result);
+  } else {
+    if (is_ready) run.settle();
+    run.measure();
+    deployment->check();
+    if (steps && is_ready) steps->check();
+    result = run.conclude();
+  }
 
   // The processes use the deployment, so they are killed before it is destroyed.
   for (std::size_t i = 0; i < world.node_count(); ++i) {

@@ -111,6 +111,16 @@ void World::run_until(Time end) {
   state_->kernel.now = std::max(state_->kernel.now, end);
 }
 
+void World::run_while(const std::function<bool()>& goes_on, Time end) {
+  ENSURE(Fiber::current() == nullptr);
+  const CheckContext context(&State::print_context, state_.get());
+  while (goes_on()) {
+    if (state_->step(end)) continue;
+    state_->kernel.now = std::max(state_->kernel.now, end);
+    return;
+  }
+}
+
 bool World::run_until_idle(Time end) {
   ENSURE(Fiber::current() == nullptr);
   const CheckContext context(&State::print_context, state_.get());

@@ -84,6 +84,8 @@ class World {
   /// code is rethrown here.
   void run_until(Time end);
   void run_for(Duration duration) { run_until(after(now(), duration)); }
+  /// Like run_until(), but stops after the first event that makes `goes_on` false.
+  void run_while(const std::function<bool()>& goes_on, Time end);
   /// Runs until there are no more events, or until `end`. Returns: whether the world is idle.
   bool run_until_idle(Time end);
   /// Calls `callback` outside any fiber at time `at`. A time in the past counts as now.

@@ -4,6 +4,7 @@
 
 #include "cli/common/shared_options.h"
 #include "cli/testing/consent.h"
+#include "cli/testing/drive.h"
 #include "cli/testing/hunt.h"
 #include "cli/testing/known_bugs.h"
 #include "cli/testing/main.h"
@@ -131,6 +132,30 @@ void add_run(CLI::App& app, RunOptions& options, Command& command) {
       throw CLI::ValidationError("--jobs", "real runs take turns, because they share this machine");
     command = [&] { return run(options); };
   });
+}
+
+void add_drive(CLI::App& app, DriveOptions& options, Command& command) {
+  CLI::App* sub = app.add_subcommand(
+      "drive", "Perform the steps that a property-based test chooses, over JSON lines");
+  RunOptions& run = options.run;
+  add_consent(*sub, run.allows_commands);
+  sub->add_option("--hang-after", options.hang_after_ns,
+                  "End a run that computes this long while no simulated time passes; default: 20s")
+      ->transform(as_nanoseconds())
+      ->type_name("TIME");
+  add_changes(*sub, run.program, run.settings, run.bugs, run.cluster);
+  sub->add_flag("--real", run.real,
+                "Run the servers as real processes on loopback, in real time; does not replay");
+  sub->add_flag("--skip-unsupported", run.skips_unsupported,
+                "With --real: leave out the faults and settings that need the simulator")
+      ->needs("--real");
+  set_heading(*sub, "Real processes", {"--real", "--skip-unsupported"});
+  sub->footer(
+      "Each line of stdin is a request, and gets one line on stdout. Protocol: "
+      "docs/reference/steps.md\n"
+      "Exit status: 0 stdin has closed, whatever the verdicts, 2 bad usage, 5 a response was not "
+      "written.");
+  sub->callback([&] { command = [&] { return drive(options); }; });
 }
 
 void add_shrink(CLI::App& app, ShrinkOptions& options, Command& command) {
@@ -332,6 +357,7 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
 void add_testing_commands(CLI::App& app, CommandLine& line,
                           const std::vector<const harness::System*>& systems) {
   auto& run_options = line.keep<RunOptions>();
+  auto& drive_options = line.keep<DriveOptions>();
   auto& shrink_options = line.keep<ShrinkOptions>();
   auto& why_options = line.keep<WhyOptions>();
   auto& report_options = line.keep<ReportOptions>();
@@ -340,6 +366,7 @@ void add_testing_commands(CLI::App& app, CommandLine& line,
 
   const TestProgram program{line.program, systems};
   run_options.program = hunt_options.program = known_bugs_options.program = program;
+  drive_options.run.program = program;
   shrink_options.failure.program = why_options.failure.program = report_options.failure.program =
       program;
 
@@ -348,6 +375,7 @@ void add_testing_commands(CLI::App& app, CommandLine& line,
   add_why(app, why_options, line.command);
   add_report(app, report_options, line.command);
   add_hunt(app, hunt_options, line.command);
+  add_drive(app, drive_options, line.command);
   add_known_bugs(app, known_bugs_options, line.command);
 }
 

@@ -91,7 +91,7 @@ void RunOutput::show(const harness::Campaign& campaign, const harness::SeedRepor
   details += report.details;
 }
 
-void RunOutput::print(std::FILE* to, bool verbose) const {
+std::string RunOutput::text(std::FILE* to, bool verbose) const {
   std::vector<reports::Row> rows;
   for (const reports::Row& row : metrics) {
     const std::string brief = clipped(row.summary.empty() ? row.text : row.summary);
@@ -110,12 +110,15 @@ void RunOutput::print(std::FILE* to, bool verbose) const {
   if (!command.empty())
     rest += fmt::format("\nTo {}{}:\n{}\n", is_real ? "run the scenario again" : "replay it",
                         verbose ? "" : " (add --verbose for details)",
-                        coloured(to, Colour::plain, command));
+                        to == nullptr ? command : coloured(to, Colour::plain, command));
 
   // The cause gets the screen lines left over by the verdict line and the other output.
   const std::size_t taken = std::min(1 + lines_in(cause) + lines_in(rest), screen_lines);
-  fmt::print(to, "{}{}{}", cause,
-             reports::chain_text(explanation, verbose ? SIZE_MAX : screen_lines - taken), rest);
+  return cause + reports::chain_text(explanation, verbose ? SIZE_MAX : screen_lines - taken) + rest;
+}
+
+void RunOutput::print(std::FILE* to, bool verbose) const {
+  fmt::print(to, "{}", text(to, verbose));
 }
 
 }  // namespace faultline::cli

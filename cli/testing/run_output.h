@@ -38,6 +38,8 @@ struct RunOutput {
   /// Sets `cause` and `details`. `failure` holds what is known about the seed of `report`.
   void show(const harness::Campaign& campaign, const harness::SeedReport& report,
             const harness::Failure& failure);
+  /// Has colours if `to` should get them. It may be null.
+  std::string text(std::FILE* to, bool verbose) const;
   void print(std::FILE* to, bool verbose) const;
 };
 

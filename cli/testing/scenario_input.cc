@@ -17,6 +17,7 @@
 #include "harness/report/replay.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/scenario/toml_parser.h"
+#include "harness/steps/step_reader.h"
 
 namespace faultline::cli {
 namespace {
@@ -207,8 +208,10 @@ Result<harness::Scenario> load_cluster(const TestProgram& program, const std::st
 }
 
 Result<> fit_to_cluster(harness::Scenario& scenario, const harness::Scenario& cluster) {
-  const Result<std::vector<std::string>> left_out =
+  Result<std::vector<std::string>> left_out =
       scenario.system->hosting().fit_to_cluster(scenario, cluster);
+  if (const Result<> steps = left_out ? check_fitted_steps(scenario) : Result<>(); !steps)
+    left_out = steps.error();
   if (!left_out)
     return Error(left_out.error().code, fmt::format("{} cannot run on {}: {}", scenario.name,
                                                     cluster.name, left_out.error().detail));

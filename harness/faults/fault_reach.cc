@@ -1,5 +1,7 @@
 #include "harness/faults/fault_reach.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <span>
 
@@ -221,6 +223,28 @@ std::optional<Miss> miss_of(const System& system, const Topology& topology, Faul
   }
   if (info.takes_peer) return miss_of_peer(topology, targeted);
   return info.takes_path ? miss_of_path(topology, fault.path) : std::nullopt;
+}
+
+bool can_hit_real_servers(FaultKind kind) {
+  return kind == FaultKind::kill || kind == FaultKind::stop || kind == FaultKind::pause ||
+         (kind >= FaultKind::partition && kind <= FaultKind::slow_network);
+}
+
+std::string simulated_part(const Scenario& scenario, const Topology& topology, FaultKind kind,
+                           const FaultParameters& fault) {
+  const std::string_view name = info_of(kind).name;
+  if (!can_hit_real_servers(kind)) return std::string(name);
+
+  const System& system = *scenario.system;
+  for (const std::string& when : {fault.when, fault.release_when}) {
+    const Probe* const probe = system.catalog().find_probe(when);
+    if (probe != nullptr && !system.targeting().can_reach(*probe, scenario))
+      return fmt::format("{} at the probe {}", name, when);
+  }
+  // The simulator could hit this target, or else the scenario would have been refused.
+  if (miss_of(system, topology, kind, fault))
+    return fault.node.empty() ? std::string(name) : fmt::format("{} of {}", name, fault.node);
+  return {};
 }
 
 }  // namespace faultline::harness

@@ -23,4 +23,11 @@ struct Miss {
 std::optional<Miss> miss_of(const System& system, const Topology& topology, FaultKind kind,
                             const FaultParameters& fault);
 
+/// Returns whether a signal or the proxy can do this to a real process.
+bool can_hit_real_servers(FaultKind kind);
+/// Names what the fault needs from the simulator, or returns an empty string if it needs nothing.
+/// Requires: scenario.real is set.
+std::string simulated_part(const Scenario& scenario, const Topology& topology, FaultKind kind,
+                           const FaultParameters& fault);
+
 }  // namespace faultline::harness

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.h"
 #include "harness/faults/words.h"
 
 namespace faultline::harness {
@@ -42,7 +43,9 @@ Nemesis::Nemesis(sim::World& world, const Scenario& scenario, std::uint64_t seed
       on_injection_(on_injection),
       fault_free_disk_(world.options().disk),
       fault_free_link_(world.options().link),
-      active_(scenario.faults.size()) {}
+      active_(scenario.faults.size()) {
+  active_.reserve(scenario.faults.capacity());  // Callbacks refer to its items.
+}
 
 void Nemesis::schedule(Time start, std::int64_t turn) {
   for (std::size_t i = 0; i < scenario_.faults.size(); ++i) {
@@ -70,9 +73,38 @@ void Nemesis::end_turn(std::int64_t turn) {
   end_faults();
 }
 
+std::optional<NodeNames> Nemesis::begin_appended() {
+  const std::size_t index = active_.size();
+  ENSURE(index + 1 == scenario_.faults.size() && index < active_.capacity());
+  const Active& active = active_.emplace_back();
+  if (!scenario_.faults[index].when.empty()) {
+    waiting_.push_back(index);
+    return NodeNames();
+  }
+  inject_on_targets(index);
+  if (active.has_begun || active.hold) return active.nodes;
+  active_.pop_back();
+  return std::nullopt;
+}
+
+void Nemesis::withdraw(std::size_t index) {
+  const FaultSpec& fault = scenario_.faults[index];
+  Active& active = active_[index];
+  if (std::exchange(active.is_withdrawn, true)) return;
+  std::erase(waiting_, index);
+  const NodeNames hit = active.nodes;
+  end_early(index);
+  if (!fault.restart_after) return;
+  for (const std::string& name : hit) {
+    // A server that is still shutting down learns of the healing from this count (restart_plan.h).
+    if (fault.kind == FaultKind::stop && world_.is_running(id_of(name))) ++healings_;
+    world_.restart(id_of(name), Duration{});
+  }
+}
+
 void Nemesis::begin(std::size_t index) {
   const FaultSpec& fault = scenario_.faults[index];
-  if (!may_begin(fault)) return;
+  if (!may_begin(index)) return;
   if (!fault.when.empty()) return waiting_.push_back(index);
   if (!waits_for_target(topology_, fault)) return inject_on_targets(index);
   const std::vector<std::string> names = targets_of(fault);
@@ -132,7 +164,7 @@ std::optional<std::string> Nemesis::why_missed(const std::string& id) const {
 
 void Nemesis::inject_on(std::size_t index, const std::vector<std::string>& names) {
   const FaultSpec& fault = scenario_.faults[index];
-  if (!may_begin(fault)) return;
+  if (!may_begin(index)) return;
   Active& active = active_[index];
   active.was_due = true;
   if (!active.hold && info_of(fault.kind).takes_peer) resolve_peers(index, names);
@@ -173,9 +205,9 @@ void Nemesis::inject_on(std::size_t index, const std::vector<std::string>& names
 // Defers the fault until a matching request is sent. The fault's duration counts from that moment.
 void Nemesis::await_request(std::size_t index, const std::vector<std::string>& names) {
   const FaultSpec& fault = scenario_.faults[index];
-  const auto is_chosen = [this, &fault](Bytes head) {
+  const auto is_chosen = [this, index, &fault](Bytes head) {
     const std::string_view name = scenario_.system->targeting().request_in(head);
-    return may_begin(fault) && !name.empty() && (fault.request.empty() || name == fault.request);
+    return may_begin(index) && !name.empty() && (fault.request.empty() || name == fault.request);
   };
   const auto on_chosen = [this, index](sim::NodeId sender) {
     world_.schedule(world_.now(),
@@ -195,7 +227,7 @@ void Nemesis::end(std::size_t index) {
   if (std::erase(in_force_, index) == 0) return;
   active_[index].missed_at_end = missing_effect(index);
   const FaultSpec& fault = scenario_.faults[index];
-  if (has_episodes(scenario_)) {
+  if (has_episodes(scenario_) || !scenario_.steps.empty()) {
     for (Interval& one : unlisted_) {
       if (one.kind == fault.kind && one.begin == active_[index].began_at)
         one.end = std::min(one.end, world_.now());
@@ -221,6 +253,14 @@ void Nemesis::end(std::size_t index) {
   apply_states(fault.kind);
 }
 
+void Nemesis::end_early(std::size_t index) {
+  if (scenario_.faults[index].kind == FaultKind::disk_stall &&
+      std::ranges::contains(in_force_, index)) {
+    for (const std::string& name : active_[index].nodes) world_.end_disk_stall(id_of(name));
+  }
+  end(index);
+}
+
 std::vector<Nemesis::InForce> Nemesis::in_force() const {
   std::vector<InForce> faults;
   for_each_in_force([&](const FaultSpec& fault, const Active& active) {
@@ -240,13 +280,7 @@ void Nemesis::heal() {
 void Nemesis::end_faults() {
   ++healings_;
   waiting_.clear();
-  while (!in_force_.empty()) {
-    const std::size_t index = in_force_.back();
-    if (scenario_.faults[index].kind == FaultKind::disk_stall) {
-      for (const std::string& name : active_[index].nodes) world_.end_disk_stall(id_of(name));
-    }
-    end(index);
-  }
+  while (!in_force_.empty()) end_early(in_force_.back());
   world_.heal_all();
   for (const auto& [name, id] : nodes_) world_.restart(id, Duration{});
 }

@@ -44,6 +44,12 @@ class Nemesis {
   bool has_ended(std::int64_t turn) const;
   /// Like end_faults(), and no fault of this turn or an earlier one begins any more.
   void end_turn(std::int64_t turn);
+  /// Injects the fault that a step has appended to the scenario, or lets it wait for its probe or
+  /// request. Returns: the nodes that it has hit, or nothing if it found none and does not wait.
+  /// The caller then removes it again. Requires: no earlier fault has moved in memory.
+  std::optional<NodeNames> begin_appended();
+  /// Ends one fault, also if it still waits, and starts the nodes that it has left down.
+  void withdraw(std::size_t index);
   /// Prevents any further fault from beginning.
   void cease() { ceased_ = true; }
   /// Reports that `node` has reached a probe. Faults that wait for the probe are injected after the
@@ -117,6 +123,7 @@ class Nemesis {
     bool has_met_process = false;
     bool has_broken_connection = false;
     bool has_delayed_thread = false;
+    bool is_withdrawn = false;
     /// The result of missing_effect() at the fault's end. It is empty until then.
     std::optional<std::string_view> missed_at_end;
     std::vector<sim::NetworkPartition> partitions;
@@ -126,13 +133,15 @@ class Nemesis {
     std::map<std::string, sim::DiskImage> backups;  // The backup of each node, for restore_backup.
   };
 
-  bool may_begin(const FaultSpec& fault) const {
-    return !ceased_ && fault.turn >= first_open_turn_;
+  bool may_begin(std::size_t index) const {
+    return !ceased_ && scenario_.faults[index].turn >= first_open_turn_ &&
+           !active_[index].is_withdrawn;
   }
   void begin(std::size_t index);
   void inject_on(std::size_t index, const std::vector<std::string>& names);
   void await_request(std::size_t index, const std::vector<std::string>& names);
   void end(std::size_t index);
+  void end_early(std::size_t index);
   // fault_targets.cc
   void inject_on_targets(std::size_t index);
   void resolve_peers(std::size_t index, const NodeNames& targets);

@@ -7,10 +7,8 @@
 
 namespace faultline::harness {
 
-namespace {
-
-// Adds a NodeSet for each node list in `fault`. Listed nodes that do not exist are dropped, because
-// a seed may sample fewer servers than the list has.
+// Listed nodes that do not exist are dropped, because a seed may sample fewer servers than the list
+// has.
 void add_lists(Topology& topology, const FaultParameters& fault) {
   for (const std::string* word : {&fault.node, &fault.peer}) {
     if (word->find(',') == std::string::npos || find_set(topology, *word) != nullptr) continue;
@@ -25,8 +23,6 @@ void add_lists(Topology& topology, const FaultParameters& fault) {
         {*word, std::move(nodes), /*means_all=*/true, /*is_one_location=*/true});
   }
 }
-
-}  // namespace
 
 NodeNames names_in_list(std::string_view word) {
   NodeNames names;

@@ -92,6 +92,9 @@ inline constexpr std::string_view some_servers = "some servers";
 /// Returns the topology of the scenario's system, with defaults for whatever the system left out.
 Topology topology_of(const Scenario& scenario);
 
+/// Adds a NodeSet for each list of nodes in `fault`. topology_of() does so for all but the steps.
+void add_lists(Topology& topology, const FaultParameters& fault);
+
 /// Splits a list of nodes into names. Returns only `word` if it is not a list.
 NodeNames names_in_list(std::string_view word);
 

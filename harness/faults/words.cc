@@ -149,7 +149,7 @@ std::string groups_text(const NodeGroups& groups) {
 
 std::string suffered(const FaultSpec& fault, Duration left, std::string_view period) {
   std::string text = verb_of(fault);
-  if (fault.lasts)
+  if (fault.lasts && fault.lasts->low != until_healed)
     text += fault.lasts->low > left
                 ? fmt::format(" for the last {} of {}", in_seconds(left), period)
                 : " for " + in_seconds(fault.lasts->low);

@@ -1,7 +1,5 @@
 #include "harness/hunt/runner.h"
 
-#include <sys/time.h>
-
 #include <algorithm>
 #include <chrono>
 #include <csignal>
@@ -65,25 +63,6 @@ HuntOutcome decode_outcome(const std::string& encoded) {
     outcome.statistics.examined.push_back(set);
   }
   return outcome;
-}
-
-// SIGVTALRM ends a process that computes for 20 s between two ticks. A fork does not inherit the
-// timer.
-harness::RunOptions watched(Coverage& coverage) {
-  static constexpr itimerval cpu_limit{.it_interval = {}, .it_value = {.tv_sec = 20, .tv_usec = 0}};
-  harness::RunOptions options = coverage.listeners();
-  options.on_tick = [earlier = options.on_tick](const Run& run, const Deployment& deployment) {
-    ::setitimer(ITIMER_VIRTUAL, &cpu_limit, nullptr);
-    earlier(run, deployment);
-  };
-  options.on_control_tick = [] { ::setitimer(ITIMER_VIRTUAL, &cpu_limit, nullptr); };
-  options.on_checker = [](bool is_checking) {
-    // The limit on steps ends a search long before this, which is for a loop in any other checker.
-    static constexpr itimerval checker_limit{.it_interval = {},
-                                             .it_value = {.tv_sec = 300, .tv_usec = 0}};
-    ::setitimer(ITIMER_VIRTUAL, is_checking ? &checker_limit : &cpu_limit, nullptr);
-  };
-  return options;
 }
 
 // Runs of episodes are few, so each profile gets reports of its own.
@@ -182,7 +161,7 @@ Result<HuntOutcomes> Runner::run(std::span<const Attempt> attempts) const {
       const auto before = std::exchange(last, std::chrono::steady_clock::now());
       return std::chrono::duration<double>(last - before).count();
     };
-    harness::RunOptions options = watched(coverage);
+    harness::RunOptions options = with_watchdog(coverage.listeners());
     options.on_begin = [&](Duration) { cost.set_up_seconds = lap(); };
     const RunResult result = run_scenario(attempts[index].scenario, attempts[index].seed, options);
     cost.other_seconds = lap();
@@ -207,7 +186,7 @@ Result<HuntOutcomes> Runner::fork(const Attempt& trunk,
   harness::Branching branching;
   branching.branches = branches;
   branching.jobs = jobs;
-  branching.options = watched(coverage);
+  branching.options = with_watchdog(coverage.listeners());
   branching.summarize = [&](std::size_t, const harness::RunResult& result) {
     return result_of(result, coverage);
   };

@@ -155,6 +155,8 @@ class PredicateSystem final : public harness::System, public harness::Reporting 
   void check(const Scenario& scenario, harness::Problems& problems) const override {
     const Nodes& nodes = scenario.spec.as<Nodes>();
     if (nodes.servers.empty()) problems.add("system.servers", "expected at least one name");
+    if (!scenario.steps.empty())
+      problems.add("step", "a predicate runs its own world: use [[fault]], or write a System");
     problems.nodes_are_unknown = nodes.servers.empty();
     std::set<std::string_view> taken{"",        "servers",      "all servers",
                                      "clients", harness::actor, harness::subject};

@@ -6,35 +6,10 @@
 #include <algorithm>
 
 #include "harness/faults/fault_reach.h"
+#include "harness/steps/step_reader.h"
 #include "harness/system.h"
 
 namespace faultline::harness {
-namespace {
-
-// Names what the fault needs from the simulator. Returns an empty string if it needs nothing.
-std::string simulated_part(const Scenario& scenario, const Topology& topology, FaultKind kind,
-                           const FaultParameters& fault) {
-  const std::string_view name = info_of(kind).name;
-  if (!can_hit_real_servers(kind)) return std::string(name);
-
-  const System& system = *scenario.system;
-  for (const std::string& when : {fault.when, fault.release_when}) {
-    const Probe* const probe = system.catalog().find_probe(when);
-    if (probe != nullptr && !system.targeting().can_reach(*probe, scenario))
-      return fmt::format("{} at the probe {}", name, when);
-  }
-  // The simulator could hit this target, or else the scenario would have been refused.
-  if (miss_of(system, topology, kind, fault))
-    return fault.node.empty() ? std::string(name) : fmt::format("{} of {}", name, fault.node);
-  return {};
-}
-
-}  // namespace
-
-bool can_hit_real_servers(FaultKind kind) {
-  return kind == FaultKind::kill || kind == FaultKind::stop || kind == FaultKind::pause ||
-         (kind >= FaultKind::partition && kind <= FaultKind::slow_network);
-}
 
 Result<Scenario> fit_to_real_servers(Scenario scenario, const RealSite& site) {
   if (!scenario.bugs.empty())
@@ -53,6 +28,11 @@ Result<Scenario> fit_to_real_servers(Scenario scenario, const RealSite& site) {
   std::erase_if(scenario.faults, [&](const FaultSpec& fault) {
     return leave_out(simulated_part(whole, topology, fault.kind, fault));
   });
+  change_fault_steps(scenario, [&](const FaultSpec& fault) {
+    Topology with_lists = topology;
+    add_lists(with_lists, fault);
+    return !leave_out(simulated_part(whole, with_lists, fault.kind, fault));
+  });
   for (const auto& [name, family] : whole.chaos.families) {
     if (leave_out(simulated_part(whole, topology, *family_kind(name, family), family)))
       scenario.chaos.families.erase(name);
@@ -64,11 +44,16 @@ Result<Scenario> fit_to_real_servers(Scenario scenario, const RealSite& site) {
   if (!std::exchange(scenario.branches, {}).empty()) leave_out("[[branch]]");
 
   const auto has_faults = [](const Scenario& one) {
-    return !one.faults.empty() || !one.chaos.families.empty();
+    const auto is_fault = [&](const ScenarioStep& step) {
+      return fault_of(*one.system, step).has_value();
+    };
+    return !one.faults.empty() || !one.chaos.families.empty() ||
+           std::ranges::any_of(one.steps, is_fault);
   };
   if (has_faults(whole) && !has_faults(scenario))
     return Error(Errc::unsupported, fmt::format("all of its faults need the simulator: {}",
                                                 fmt::join(left_out, ", ")));
+  TRY(check_fitted_steps(scenario));
   scenario.real->left_out = std::move(left_out);
   return scenario;
 }

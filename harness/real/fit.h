@@ -10,9 +10,6 @@
 
 namespace faultline::harness {
 
-/// Returns whether a signal or the proxy can do this to a real process.
-bool can_hit_real_servers(FaultKind kind);
-
 /// Returns the scenario for real servers at `site`. Its RealSite::left_out has what was removed.
 /// Errors: unsupported, with a message for the user, if it cannot run even without those parts.
 Result<Scenario> fit_to_real_servers(Scenario scenario, const RealSite& site);

@@ -71,6 +71,7 @@ RealRun run_on_real_servers(Failure failure, const RunOptions& watching, const s
   options.keep_trace = !failure.scenario.real;  // The log of a program is kept only with the trace.
   RecordedRun run = record_in_this_process(failure.scenario, failure.seed, options, keeps);
   const RunRecord record = run.record;
+  if (watching.drive) failure.scenario.steps = run.result.sampled.steps;
   failure.as_run = scenario_as_run(run.result.sampled, record.events);
 
   failure.rule = finding_to_report(failure, run.result).anomaly;
@@ -78,7 +79,7 @@ RealRun run_on_real_servers(Failure failure, const RunOptions& watching, const s
     failure.explanation = explain(run.result.sampled, failure.seed, record,
                                   {failure.rule, record.outcome}, /*budget=*/Duration{}, {});
   reports::Summary summary = summary_of(failure, run.result);
-  if (out.empty() && has_passed(run.result))
+  if (out.empty() && (watching.drive || has_passed(run.result)))
     return {std::move(run.result), std::move(summary), std::string()};
 
   SampledRun drawn = diagram_of_recorded(failure, std::move(run));

@@ -22,7 +22,8 @@ struct RealRun {
 
 /// Runs the failure's seed in this process. Writes the artifact into the folder `name` in `out`, or
 /// beside it if that has the evidence of another run (evidence_folder.h). If `out` is empty, only a
-/// run with a finding or a loss gets an artifact, in run-report.
+/// run with a finding or a loss and without a driver gets an artifact, in run-report. Both names
+/// are read after the run, so its driver may set them.
 RealRun run_on_real_servers(Failure failure, const RunOptions& watching, const std::string& out,
                             const std::string& name);
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/steps/step_reader.h"
+
 namespace faultline::harness {
 namespace {
 
@@ -22,26 +24,39 @@ std::set<std::string> failures_with_sound_disks(const RunResult& result,
   return control.system->run(sample(control, result.seed), unobserved).unexcused;
 }
 
+void spare_disk(FaultSpec& fault) {
+  fault.path.clear();
+  fault.peer.clear();
+  if (fault.kind == FaultKind::restore_backup &&
+      fault.lasts) {  // It restarts the server at its end.
+    Range<Duration>& start = fault.delay ? *fault.delay : fault.at;
+    start.low = start.high = start.low + fault.lasts->low;
+  }
+  if (info_of(fault.kind).restart_after) {
+    fault.kind = fault.kind == FaultKind::wipe ? FaultKind::power_loss : FaultKind::kill;
+  } else {
+    // Without a fault that has an effect, its episode would be left out.
+    fault.kind = FaultKind::slow_disk;
+    fault.latency = Range<Duration>{1ns, 1ns};
+    fault.lasts = fault.lasts.value_or(Range<Duration>{1ms, 1ms});
+  }
+}
+
 }  // namespace
 
 Scenario with_sound_disks(Scenario sampled) {
   for (FaultSpec& fault : sampled.faults) {
-    if (!fails_disk(fault.kind)) continue;
-    fault.path.clear();
-    fault.peer.clear();
-    if (fault.kind == FaultKind::restore_backup) {  // It restarts the server at its end.
-      Range<Duration>& start = fault.delay ? *fault.delay : fault.at;
-      start.low = start.high = start.low + fault.lasts->low;
-    }
-    if (info_of(fault.kind).restart_after) {
-      fault.kind = fault.kind == FaultKind::wipe ? FaultKind::power_loss : FaultKind::kill;
-    } else {
-      // Without a fault that has an effect, its episode would be left out.
-      fault.kind = FaultKind::slow_disk;
-      fault.latency = Range<Duration>{1ns, 1ns};
-      fault.lasts = fault.lasts.value_or(Range<Duration>{1ms, 1ms});
-    }
+    if (fails_disk(fault.kind)) spare_disk(fault);
   }
+  // A step is checked again when it is performed, so it keeps only the keys of its new kind.
+  change_fault_steps(sampled, [](FaultSpec& fault) {
+    if (!fails_disk(fault.kind)) return true;
+    spare_disk(fault);
+    fault.share.reset();
+    fault.count.reset();
+    if (fault.kind != FaultKind::slow_disk) fault.lasts.reset();
+    return true;
+  });
   return sampled;
 }
 

@@ -10,6 +10,7 @@
 #include "harness/run/operation_service.h"
 #include "harness/run/property_commands.h"
 #include "harness/run/unapplied_rules.h"
+#include "harness/steps/step_reader.h"
 
 namespace faultline::harness {
 namespace {
@@ -46,6 +47,7 @@ std::vector<const Bug*> bugs_of(const Scenario& scenario) {
 
 bool is_of_command(const checkers::Finding& finding) {
   return finding.anomaly == checkers::anomaly::property_violated ||
+         finding.anomaly == checkers::anomaly::model_violated ||
          finding.anomaly == checkers::anomaly::property_not_checked;
 }
 
@@ -80,6 +82,11 @@ std::vector<Omission> families_left_waiting(const SampledScenario& sampled,
 }  // namespace
 
 RunResult run_scenario(const Scenario& scenario, std::uint64_t seed, const RunOptions& options) {
+  if (options.drive && scenario.steps.empty()) {
+    Scenario driven = scenario;
+    driven.steps = {idle_step()};
+    return run_scenario(driven, seed, options);
+  }
   RunResult result = scenario.system->run(sample(scenario, seed), options);
   decide_excuses(result, options);
   return result;
@@ -352,7 +359,7 @@ bool Run::begin(Deployment& deployment) {
   return is_set_up_;
 }
 
-void Run::work() {
+void Run::begin_workload() {
   began_ = world.now();
   world.count_times_from(began_);
   if (options_.on_begin) options_.on_begin(began_ - Time{});
@@ -364,8 +371,20 @@ void Run::work() {
   nemesis_->schedule(began_);
   is_watched_ = true;
   tick();
+}
+
+void Run::work() {
+  begin_workload();
   if (has_episodes(scenario)) return run_episodes();
   if (!deployment_->drive_workload()) world.run_for(scenario.duration);
+}
+
+void Run::work_in_steps(const std::function<void(Nemesis& nemesis)>& perform_steps) {
+  begin_workload();
+  world.run_for(Duration{});  // The clients start.
+  perform_steps(*nemesis_);
+  if (is_watched_) deployment_->drive_workload();
+  workload_length_ = std::max<Duration>(world.now() - began_, 1ms);
 }
 
 // The first check lets the clients get going, so that the first fault has something to hit.

@@ -96,7 +96,7 @@ class Run {
   sim::World& world;
   const Scenario& scenario;  // Already sampled.
   const std::uint64_t seed;
-  const Topology topology;
+  Topology topology;  // Only the lists of nodes that steps name are added later.
   const EventLog events;
   RunResult result;
 
@@ -195,6 +195,8 @@ class Run {
   /// Returns whether the set-up succeeded. Requires: the world has all nodes of the topology.
   bool begin(Deployment& deployment);
   void work();
+  /// Like work(), but the workload lasts until `perform_steps` returns.
+  void work_in_steps(const std::function<void(Nemesis& nemesis)>& perform_steps);
   /// Runs the healing, settling and audit phases.
   void settle();
   /// Records the hash and the other metrics of the world. The world may be destroyed afterwards.
@@ -213,6 +215,7 @@ class Run {
   }
   bool is_waived(const checkers::Finding& finding) const;
   void add_sighting(checkers::Finding& finding) const;
+  void begin_workload();
   void run_episodes();
   void tick();
   void reached(const Probe& probe, std::int32_t subject_id);

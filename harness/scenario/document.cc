@@ -14,20 +14,23 @@ namespace {
 std::string value_lines(const Node& node) {
   constexpr std::size_t one_line_bytes_max = 1000;
   std::string text = value_text(node);
-  if (node.kind != Node::Kind::array || text.size() <= one_line_bytes_max) return text;
+  const bool fits = text.size() <= one_line_bytes_max && !has_tables(node);
+  if (node.kind != Node::Kind::array || fits) return text;
 
   text = "[\n";
   for (const Node& item : node.items) text += "  " + value_lines(item) + ",\n";
   return text + "]";
 }
 
-void add_toml(const Node& table, const std::string& path, std::string& text) {
+void add_toml(const Node& table, const std::string& path, std::string& text,
+              const Node* listed = nullptr) {
+  const auto is_value = [&](const Node& node) { return !has_tables(node) || &node == listed; };
   for (const Node::Entry& entry : table.entries) {
-    if (!has_tables(entry.value))
+    if (is_value(entry.value))
       text += quote_key(entry.key) + " = " + value_lines(entry.value) + "\n";
   }
   for (const Node::Entry& entry : table.entries) {
-    if (!has_tables(entry.value)) continue;
+    if (is_value(entry.value)) continue;
     const std::string below = (path.empty() ? "" : path + ".") + quote_key(entry.key);
     if (entry.value.kind == Node::Kind::table)
       add_toml(entry.value, below, text += "\n[" + below + "]\n");
@@ -73,6 +76,12 @@ std::string plain_text(const Node& node) {
 std::string toml_text(const Node& root) {
   std::string text;
   add_toml(root, "", text);
+  return text;
+}
+
+std::string toml_text(const Node& root, std::string_view listed_key) {
+  std::string text;
+  add_toml(root, "", text, root.find(listed_key));
   return text;
 }
 

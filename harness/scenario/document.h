@@ -70,6 +70,8 @@ std::string value_text(const Node& node);
 std::string plain_text(const Node& node);
 /// Returns a whole TOML file. In each table the values come before the subtables, as TOML requires.
 std::string toml_text(const Node& root);
+/// Like toml_text(), but the array of tables under `listed_key` has one line for each table.
+std::string toml_text(const Node& root, std::string_view listed_key);
 /// Returns the lines of `text` as comments, without the characters that TOML forbids there.
 std::string toml_comment(std::string_view text);
 

@@ -53,6 +53,7 @@ class Fields {
     rest_ = &tables;
     describe_rest_ = &describe_table<T>;
   }
+  bool has(std::string_view key) const { return find(key) != nullptr; }
   /// Accepts `other_key` in place of `key`, which must have been added already.
   void alias(std::string_view other_key, std::string_view key);
   /// Moves a field to the end, where it is written last.

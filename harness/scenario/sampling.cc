@@ -74,6 +74,17 @@ class FaultSampler {
     });
   }
 
+  // A swizzle spreads its clogs over its duration, so it needs one.
+  void fix_step(FaultSpec& fault) {
+    const FaultInfo& info = info_of(fault.kind);
+    const auto end_with_healing = [](std::optional<Range<Duration>>& time) {
+      if (!time || time->high >= until_healed) time = {until_healed, until_healed};
+    };
+    if (info.lasts && fault.kind != FaultKind::swizzle) end_with_healing(fault.lasts);
+    if (info.restart_after) end_with_healing(fault.restart_after);
+    fix_fault(fault, /*is_picked_late=*/topology_.programs.empty() && !is_of_operator(fault.kind));
+  }
+
  private:
   using Families = std::vector<std::pair<std::string, FaultFamily>>;
 
@@ -288,6 +299,10 @@ void SampledScenario::fix(const std::string& what, Range<std::int64_t>& range) {
   if (range.low == range.high) return;
   range = one_value(source.child("cluster").stream(what), range);
   mask.push_back(what + " = " + std::to_string(range.low));
+}
+
+void sample_step(SampledScenario& sampled, FaultSpec& fault) {
+  FaultSampler(sampled).fix_step(fault);
 }
 
 RandomSource fault_source(std::uint64_t seed, std::string_view id) {

@@ -44,6 +44,9 @@ bool tolerates_omissions(const Scenario& scenario);
 
 SampledScenario sample(const Scenario& scenario, std::uint64_t seed);
 
+/// Narrows the ranges of a fault that is a step. `fault` has an id, and `sampled` is of its run.
+void sample_step(SampledScenario& sampled, FaultSpec& fault);
+
 /// Returns the random streams of the fault called `id`.
 RandomSource fault_source(std::uint64_t seed, std::string_view id);
 

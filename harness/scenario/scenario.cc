@@ -9,6 +9,7 @@ namespace faultline::harness {
 namespace {
 
 constexpr Limits rule_name{.names_rule = true, .fixed = true};
+constexpr Limits occurrences{.min = 1, .max = 1'000'000, .fixed = true};
 constexpr Limits a_millisecond{.min = 1'000'000, .fixed = true};
 // The longest is a day more than the week for which Kafka keeps records and offsets by default.
 constexpr Limits workload_time{.min = 1'000'000, .max = Duration(8 * 24h).count(), .fixed = true};
@@ -70,7 +71,12 @@ static void describe(Fields& fields, FaultSpec& fault) {
   fields.add("kind", fault.kind, required);
   fields.add("id", fault.id);
   fields.add("turn", fault.turn, {.min = 0, .max = turns_max, .fixed = true});
-  fields.add("occurrence", fault.occurrence, {.min = 1, .max = 1'000'000, .fixed = true});
+  fields.add("occurrence", fault.occurrence, occurrences);
+  describe_parameters(fields, fault);
+}
+
+void describe_as_step(Fields& fields, FaultSpec& fault) {
+  fields.add("occurrence", fault.occurrence, occurrences);
   describe_parameters(fields, fault);
 }
 
@@ -121,6 +127,8 @@ void describe(Fields& fields, Scenario& scenario) {
   chaos.add("intensity", scenario.chaos.intensity);
   chaos.add_rest(scenario.chaos.families);
   fields.add("fault", scenario.faults, fixed);
+  // A system may have a table of this name, as `operations` has for its procedures.
+  if (!fields.has("step")) fields.add("step", scenario.steps, fixed);
   fields.add("branch", scenario.branches, fixed);
   fields.put_last("checks");
   fields.put_last("liveness");

@@ -122,6 +122,12 @@ struct FaultSpec : FaultParameters {
   bool operator==(const FaultSpec&) const = default;
 };
 
+/// Declares the keys of a fault that is a step: those of a [[fault]], without its kind and time.
+void describe_as_step(Fields& fields, FaultSpec& fault);
+
+/// The `for` or `restart_after` of a step that states none. No run is as long.
+inline constexpr Duration until_healed = 365 * 24h;
+
 /// A series of faults of one kind. Their intervals are exponentially distributed with the mean
 /// `every`.
 struct FaultFamily : FaultParameters {

@@ -5,6 +5,7 @@
 #include "harness/faults/fault_reach.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/scenario/text_values.h"
+#include "harness/steps/step_reader.h"
 #include "harness/system.h"
 
 namespace faultline::harness {
@@ -56,13 +57,23 @@ class ScenarioChecker {
     if (!scenario_.expect.also.empty()) problems_.add("expect.also", "these need a 'finding'");
   }
 
+  void check_untimed(const std::string& path, const FaultSpec& fault) {
+    add_lists(topology_, fault);
+    check_occurrence(path, fault);
+    check_fault(path, fault, fault.kind);
+  }
+
  private:
+  void check_occurrence(const std::string& path, const FaultSpec& fault) {
+    if (fault.occurrence > 1 && fault.when.empty())
+      problems_.add(path + ".occurrence", "this counts a probe: name it with when = ...");
+  }
+
   void check_faults() {
     for (std::size_t i = 0; i < scenario_.faults.size(); ++i) {
       const FaultSpec& fault = scenario_.faults[i];
       const std::string path = item_path("fault", i);
-      if (fault.occurrence > 1 && fault.when.empty())
-        problems_.add(path + ".occurrence", "this counts a probe: name it with when = ...");
+      check_occurrence(path, fault);
       if (fault.turn > 0 && !topology_.has_turns && !has_episodes(scenario_))
         problems_.add(path + ".turn",
                       "this needs [episodes], or an application with input_turns = true");
@@ -292,11 +303,16 @@ class ScenarioChecker {
 
   const Scenario& scenario_;
   const Catalog& catalog_;
-  const Topology topology_;
+  Topology topology_;
   Problems& problems_;
 };
 
 }  // namespace
+
+void check_fault(const Scenario& scenario, const FaultSpec& fault, const std::string& path,
+                 Problems& problems) {
+  ScenarioChecker(scenario, problems).check_untimed(path, fault);
+}
 
 void check_fault_ids(const Scenario& scenario, Problems& problems) {
   std::set<std::string> ids;
@@ -311,6 +327,7 @@ void check_scenario(const Scenario& scenario, Problems& problems) {
   scenario.system->check(scenario, problems);
   if (problems.all_was_read()) check_properties(scenario, problems);
   ScenarioChecker(scenario, problems).run();
+  check_steps(scenario, problems);
 }
 
 }  // namespace faultline::harness

@@ -76,7 +76,8 @@ Node document_of(const Scenario& scenario) {
 }
 
 std::string write_scenario(const Scenario& scenario) {
-  return toml_text(document_of(without_idle_rule_names(scenario)));
+  const Node document = document_of(without_idle_rule_names(scenario));
+  return scenario.steps.empty() ? toml_text(document) : toml_text(document, "step");
 }
 
 }  // namespace faultline::harness

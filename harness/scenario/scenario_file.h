@@ -42,6 +42,9 @@ Result<const System*> system_named(std::span<const System* const> systems, std::
 /// Checks the scenario as a whole. Reports unknown names, faults without a target, and anything
 /// that the system rejects.
 void check_scenario(const Scenario& scenario, Problems& problems);
+/// Checks the keys and the target of one fault, which stands at `path`.
+void check_fault(const Scenario& scenario, const FaultSpec& fault, const std::string& path,
+                 Problems& problems);
 /// Reports faults that share an id. A stored scenario is not checked for that, because a family of
 /// [chaos] may give one of its faults the id of a stated one, and that run must replay.
 void check_fault_ids(const Scenario& scenario, Problems& problems);

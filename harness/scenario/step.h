@@ -5,6 +5,7 @@
 #include <string>
 
 #include "harness/scenario/document.h"
+#include "harness/scenario/values.h"
 
 namespace faultline::harness {
 
@@ -14,5 +15,11 @@ struct ScenarioStep {
 
   bool operator==(const ScenarioStep&) const = default;
 };
+/// Takes any keys besides `do`. steps/step_reader.h checks them.
+void read_value(const Source& source, ScenarioStep& step);
+Node node_of(const ScenarioStep& step);
+
+/// Returns a line such as `kill node="leader of orders-0" as=k`.
+std::string step_text(const ScenarioStep& step);
 
 }  // namespace faultline::harness

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "harness/faults/fault_reach.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/steps/step_reader.h"
 #include "harness/systems/kafka/cluster/capabilities.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/spec/like.h"
@@ -215,6 +216,11 @@ class ClusterFit {
     for (FaultSpec fault : whole.faults) {
       if (fit_fault(topology, fault.kind, fault)) scenario_.faults.push_back(std::move(fault));
     }
+    change_fault_steps(scenario_, [&](FaultSpec& fault) {
+      Topology with_lists = topology;
+      add_lists(with_lists, fault);
+      return fit_fault(with_lists, fault.kind, fault);
+    });
     scenario_.chaos.families = cluster_.chaos.families;
     for (auto [name, family] : whole.chaos.families) {
       family.kind = family_kind(name, family);
