@@ -274,9 +274,23 @@ void HistoryRecorder::complete_txn(OperationId id, Time now, Outcome outcome,
   ENSURE(operation.kind == OperationKind::txn);
   fill_in_offsets(operation, offsets);
   if (polled.empty()) return;
+  move_sent_to_end(operation);
+  add_records(operation, polled, attributes);
+}
 
-  // The records of one operation must be adjacent. So copy the sent records to the end of the
-  // array, and append the polled records there.
+void HistoryRecorder::add_to_txn(OperationId id, std::span<const LogRecord> records,
+                                 std::span<const RecordAttributes> attributes) {
+  LogOperation& operation = history_.operations[id.value()];
+  ENSURE(operation.kind == OperationKind::txn);
+  ENSURE(operation.completion_index == no_event);
+  if (history_.sent_range(operation).end < history_.records.size()) move_sent_to_end(operation);
+  add_records(operation, records, attributes);
+  operation.sent_count = operation.record_count;
+}
+
+// The records of one operation must be adjacent. So a transaction that gets more records first has
+// its sent ones copied to the end of the array.
+void HistoryRecorder::move_sent_to_end(LogOperation& operation) {
   const RecordRange sent = history_.sent_range(operation);
   const std::vector<LogRecord> records(history_.records.begin() + sent.begin,
                                        history_.records.begin() + sent.end);
@@ -287,7 +301,6 @@ void HistoryRecorder::complete_txn(OperationId id, Time now, Outcome outcome,
   operation.first_record = static_cast<std::uint32_t>(history_.records.size());
   operation.record_count = 0;
   add_records(operation, records, known);
-  add_records(operation, polled, attributes);
 }
 
 void HistoryRecorder::complete(OperationId id, Time now, Outcome outcome, std::string_view error) {

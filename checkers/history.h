@@ -281,6 +281,9 @@ class HistoryRecorder {
   /// Records the start of a transaction that will send `records`.
   OperationId invoke_txn(std::int32_t process, Time now, std::span<const LogRecord> records,
                          std::span<const RecordAttributes> attributes = {});
+  /// Adds records to those that an open transaction sends.
+  void add_to_txn(OperationId id, std::span<const LogRecord> records,
+                  std::span<const RecordAttributes> attributes = {});
   /// Records the start of an assign, a seek, a subscribe or a commit. Each entry of `partitions`
   /// has the offset to continue from, or no_offset.
   OperationId invoke_positioning(OperationKind kind, std::int32_t process, Time now,
@@ -350,6 +353,7 @@ class HistoryRecorder {
   LogOperation& finish(OperationId id, Time now, Outcome outcome, std::string_view error);
   void add_records(LogOperation& operation, std::span<const LogRecord> records,
                    std::span<const RecordAttributes> attributes);
+  void move_sent_to_end(LogOperation& operation);
   void fill_in_offsets(const LogOperation& operation, std::span<const std::int64_t> offsets);
   OperationDetails& details_of(OperationId id);
 

@@ -89,13 +89,32 @@ ClientResult<Polled> GroupConsumer::poll(Duration wait_max, std::size_t records_
   return polled;
 }
 
-ClientResult<Polled> GroupConsumer::poll_owned(Duration wait_max, std::size_t records_max) {
+ClientResult<> GroupConsumer::follow_group() {
+  idle_since_ = no_deadline;
+  ClientResult<> prepared = prepare_to_read();
+  idle_since_ = cluster_.clock().now();
+  return prepared;
+}
+
+void GroupConsumer::on_assignment(std::function<void()> listener) {
+  membership_.wake_user = [this, listener = std::move(listener)] {
+    consumer_.wake();
+    listener();
+  };
+}
+
+ClientResult<> GroupConsumer::prepare_to_read() {
   follow_assignment();
   if (ended_.has_value()) return *ended_;
   if (const ClientResult<> placed = place_new_partitions(); !placed) {
     if (!placed.error().retriable()) return placed.error();
     membership_.retrying = placed.error();
   }
+  return {};
+}
+
+ClientResult<Polled> GroupConsumer::poll_owned(Duration wait_max, std::size_t records_max) {
+  TRY(prepare_to_read());
   if (!membership_.settled) return Polled();
   Polled polled = TRY(consumer_.poll(wait_max, records_max));
   if (membership_.retrying.has_value())
@@ -183,10 +202,15 @@ ClientResult<> GroupConsumer::commit(const Offsets& offsets, Time deadline) {
 }
 
 ClientResult<Offsets> GroupConsumer::committed(const PartitionSet& partitions, Time deadline) {
+  return committed_offsets(coordinator_, partitions, deadline);
+}
+
+ClientResult<Offsets> committed_offsets(Coordinator& coordinator, const PartitionSet& partitions,
+                                        Time deadline) {
   protocol::OffsetFetchRequest request;
-  request.group_id = config_.group_id;
+  request.group_id = coordinator.key();
   request.topics = by_topic<protocol::OffsetFetchRequest::Topic>(partitions);
-  request.groups.push_back({config_.group_id, std::nullopt, -1, request.topics});
+  request.groups.push_back({coordinator.key(), std::nullopt, -1, request.topics});
   request.require_stable = true;
 
   const auto error_of = [](const protocol::OffsetFetchResponse& response) {
@@ -196,7 +220,7 @@ ClientResult<Offsets> GroupConsumer::committed(const PartitionSet& partitions, T
     return response.groups.empty() ? in(response) : in(response.groups.front());
   };
   const protocol::OffsetFetchResponse response =
-      TRY(coordinator_.ask(request, {.deadline = deadline}, error_of));
+      TRY(coordinator.ask(request, {.deadline = deadline}, error_of));
 
   Offsets offsets;
   for (const auto& topic :

@@ -1,10 +1,10 @@
 // GroupConsumer: reads the partitions that its group gives it, and keeps its positions with the
 // group's coordinator.
 //
-// Partitions change their owner only inside poll() and leave(), which also call the user's hooks.
-// Nothing is committed unless the user asks for it: only the user knows when a record has been
-// processed. Members of all three protocols can share one group, also with members that were
-// written with Kafka's own libraries.
+// Partitions change their owner only inside poll(), follow_group() and leave(), which also call the
+// user's hooks. Nothing is committed unless the user asks for it: only the user knows when a record
+// has been processed. Members of all three protocols can share one group, also with members that
+// were written with Kafka's own libraries.
 #pragma once
 
 #include <functional>
@@ -31,6 +31,10 @@ struct GroupHooks {
   std::function<void()> after_change;
 };
 
+/// Like GroupConsumer::committed(), for a client that is no member of the group.
+ClientResult<Offsets> committed_offsets(Coordinator& coordinator, const PartitionSet& partitions,
+                                        Time deadline);
+
 class GroupConsumer {
  public:
   /// Begins to join. Requires: both configurations are valid; `env` outlives this; the node had no
@@ -44,6 +48,10 @@ class GroupConsumer {
   /// Errors: those that end the membership, such as FENCED_INSTANCE_ID or
   /// INCONSISTENT_GROUP_PROTOCOL; UNKNOWN_MEMBER_ID after `poll_interval_max`; cancelled.
   ClientResult<Polled> poll(Duration wait_max, std::size_t records_max = 500);
+  /// Does all that poll() does, except that it neither waits for records nor returns any.
+  ClientResult<> follow_group();
+  /// `listener` is called when there is an assignment to follow. It must not suspend.
+  void on_assignment(std::function<void()> listener);
   /// Gives up all partitions and tells the coordinator. After that poll() fails. Suspends.
   ClientResult<> leave(Time deadline);
 
@@ -73,6 +81,7 @@ class GroupConsumer {
   void leave_when_idle();
   ClientResult<> end_membership(Time deadline);
   ClientResult<Polled> poll_owned(Duration wait_max, std::size_t records_max);
+  ClientResult<> prepare_to_read();
   void follow_assignment();
   ClientResult<> place_new_partitions();
 

@@ -150,6 +150,18 @@ ClientResult<std::vector<AcquiredRecord>> ShareConsumer::poll(Duration wait,
   return std::exchange(acquired_, {});
 }
 
+std::vector<AcquiredRecord> ShareConsumer::await_fetches(Time deadline) {
+  const auto is_busy = [](const auto& link) { return link.second.is_busy; };
+  std::ignore =
+      changed_.wait_until([&] { return std::ranges::none_of(links_, is_busy); }, deadline);
+  return std::exchange(acquired_, {});
+}
+
+ClientResult<> ShareConsumer::await_assignment(Time deadline) {
+  TRY(changed_.wait_until([this] { return !assigned_.empty() || !polled_; }, deadline));
+  return std::exchange(polled_, {});
+}
+
 void ShareConsumer::acknowledge(const AcquiredRecord& record, protocol::AcknowledgeType type) {
   if (!links_.at(record.broker).session.acknowledge(record, type))
     acknowledged_ = ended_session_error();

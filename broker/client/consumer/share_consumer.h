@@ -46,6 +46,11 @@ class ShareConsumer {
   /// to each broker, and is strict only in the mode record_limit. Suspends.
   /// Errors: cancelled; an error that a retry does not fix, such as GROUP_AUTHORIZATION_FAILED.
   ClientResult<std::vector<AcquiredRecord>> poll(Duration wait, std::int32_t records_max = 500);
+  /// Waits until the fetches that poll() has begun have ended, and begins no other. Suspends.
+  /// Returns: the records that the next poll() would have returned.
+  std::vector<AcquiredRecord> await_fetches(Time deadline);
+  /// Suspends until the member has partitions. Errors: timed_out; those of poll().
+  ClientResult<> await_assignment(Time deadline);
   /// Queues an acknowledgement. The next poll(), commit() or close() sends it.
   void acknowledge(const AcquiredRecord& record, protocol::AcknowledgeType type);
   /// Sends the queued acknowledgements, and waits for their responses. Suspends.

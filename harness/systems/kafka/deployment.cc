@@ -165,9 +165,7 @@ std::string KafkaDeployment::server_with_id(std::int32_t id) const {
   return server == names.end() ? std::string() : *server;
 }
 
-void KafkaDeployment::before_end(const std::string& node) {
-  for (const auto& workload : clients_->workloads()) workload->before_end(node);
-}
+void KafkaDeployment::before_end(const std::string& node) { clients_->before_end(node); }
 
 void KafkaDeployment::on_fault(const FaultSpec& fault, const std::string& node) {
   servers_->on_fault(fault, node);

@@ -2,10 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <set>
 #include <utility>
 
 #include "checkers/log/log_model.h"
 #include "checkers/log/readers.h"
+#include "harness/systems/kafka/steps/stepped_clients.h"
 
 namespace faultline::harness {
 
@@ -29,6 +31,7 @@ void OmissionList::add_client(Kind kind, std::string what, std::string why, bool
 
 void OmissionList::add_if_idle(std::string_view noun, const std::string& reader, std::string why,
                                bool was_off) {
+  if (follows_steps(state_.scenario, reader)) return;
   const auto read = records_read_.find(reader);
   if (read == records_read_.end() || read->second == 0)
     add_client(Kind::idle_client, fmt::format("{} {} read no record", noun, reader), std::move(why),
@@ -54,8 +57,14 @@ void OmissionList::add_lasting_outages() {
   };
 
   const checkers::LogHistory& history = result_.history;
+  // A client that no step asks to try again says nothing about how long an outage lasts.
+  std::set<std::int32_t> stepped;
+  for (const auto& [process, node] : history.names.processes) {
+    if (follows_steps(state_.scenario, node)) stepped.insert(process);
+  }
   std::map<checkers::PartitionIndex, Time> last_acknowledged, last_waited;
   for (const checkers::LogOperation& send : history.operations) {
+    if (stepped.contains(send.process)) continue;
     const bool is_in_time = send.completion_index != checkers::no_event && send.completed < end;
     for (const checkers::LogRecord& record : history.sent_by(send)) {
       Time& acknowledged = last_acknowledged[record.partition];
@@ -84,7 +93,8 @@ void OmissionList::add_lasting_outages() {
   for (const checkers::ReaderProgress& reader :
        progress_of_readers(history, build_log_model(history))) {
     // The history also has the end reader, which is no client of the scenario.
-    const bool is_client = records_read_.contains(reader.name);
+    const bool is_client =
+        records_read_.contains(reader.name) && !follows_steps(state_.scenario, reader.name);
     if (is_client && std::ranges::any_of(reader.records, is_overdue) &&
         std::ranges::none_of(reader.records, is_recent))
       add_outage("the reads of " + reader.name);

@@ -8,8 +8,11 @@
 
 namespace faultline::harness {
 
-/// Runs one consumer node until the workload stops. `starts` counts the node's starts.
+class StepInbox;
+
+/// Runs one consumer node until the workload stops. `starts` counts the node's starts. With
+/// `steps`, it does only what they tell it.
 void run_consumer(Env& env, WorkloadState& state, const Consumer& spec, const std::string& node,
-                  std::uint64_t& starts);
+                  std::uint64_t& starts, StepInbox* steps = nullptr);
 
 }  // namespace faultline::harness

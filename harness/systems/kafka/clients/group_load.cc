@@ -1,6 +1,7 @@
 #include "harness/systems/kafka/clients/group_load.h"
 
 #include "harness/systems/kafka/clients/member.h"
+#include "harness/systems/kafka/steps/member_steps.h"
 
 namespace faultline::harness {
 namespace {
@@ -21,13 +22,15 @@ class GroupLoad {
         member_(env, state, spec, times_of(state.scenario, spec), life),
         checks_(member_.stream("check")) {}
 
-  void run() {
+  void run(Env& env) {
     Member::Work work{.process = [this](const auto& records) { process(records); },
                       .before_revoking =
                           [this] {
+                            if (life_.steps != nullptr && !state_.stopping) return;
                             member_.spend(spec_.work);
                             commit();
                           }};
+    if (life_.steps != nullptr) perform_member_steps(env, state_, member_, work, *life_.steps);
     if (commits_by_timer()) work.beside = [this] { commit_by_timer(); };
     member_.run(work);
   }
@@ -88,10 +91,7 @@ class GroupLoad {
 
   /// Makes one commit attempt. Returns true if it failed with a retriable error.
   bool try_commit() {
-    const BegunCommit begun = member_.begin_commit();
-    const client::ClientResult<> result =
-        member_.consumer().commit(begun.offsets, member_.deadline());
-    begun.complete(state_, life_, history_outcome(result), member_.note(result));
+    const client::ClientResult<> result = member_.commit();
     return !result && result.error().retriable();
   }
 
@@ -133,7 +133,7 @@ class GroupLoad {
 }  // namespace
 
 void run_group_member(Env& env, WorkloadState& state, const Group& spec, MemberLife& life) {
-  GroupLoad(env, state, spec, life).run();
+  GroupLoad(env, state, spec, life).run(env);
 }
 
 }  // namespace faultline::harness

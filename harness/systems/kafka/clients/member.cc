@@ -52,6 +52,24 @@ std::vector<GroupProtocol> listed_protocols(const WorkloadState& state, const Me
   return listed;
 }
 
+client::ClientResult<client::Offsets> record_offset_fetch(
+    WorkloadState& state, std::int32_t process, const std::string& group,
+    const client::PartitionSet& partitions,
+    const std::function<client::ClientResult<client::Offsets>()>& fetch) {
+  const checkers::OperationId operation =
+      state.recorder.invoke_listing(OperationKind::offset_fetch, process, state.now());
+  state.recorder.set_group(operation, group);
+  client::ClientResult<client::Offsets> offsets = fetch();
+  if (offsets) {
+    state.recorder.complete_listing(operation, state.now(), Outcome::ok,
+                                    state.listed(partitions, *offsets));
+  } else {
+    state.recorder.complete_listing(operation, state.now(), Outcome::fail, {},
+                                    to_string(offsets.error()));
+  }
+  return offsets;
+}
+
 void BegunCommit::complete(WorkloadState& state, MemberLife& life, Outcome outcome,
                            std::string_view error) const {
   state.recorder.complete(operation, state.now(), outcome, error);
@@ -82,14 +100,18 @@ bool Member::is_done() const {
 }
 
 void Member::run(const Work& work) {
-  const std::vector<TopicPartition> wanted = state_.partitions_of(topics_);
   while (!is_done()) {
-    record_subscription(wanted);
-    stay(work);
-    consumer_ = nullptr;
-    record_subscription({});
+    std::ignore = stay(work, [&] { consume(work); });
     if (!is_done()) rest(spec_.away);
   }
+}
+
+client::ClientResult<> Member::stay(const Work& work, const std::function<void()>& inside) {
+  record_subscription(state_.partitions_of(topics_));
+  client::ClientResult<> left = keep_membership(work, inside);
+  consumer_ = nullptr;
+  record_subscription({});
+  return left;
 }
 
 client::ConsumerConfig Member::consumer_config() const {
@@ -104,6 +126,7 @@ client::ConsumerConfig Member::consumer_config() const {
   config.fetch_wait_max = member_fetch_wait;
   const std::int64_t racks = state_.traits.consumer_racks;
   if (racks > 0) config.rack = "rack-" + std::to_string(life_.index % racks);
+  if (!spec_.rack.empty()) config.rack = spec_.rack;
   return config;
 }
 
@@ -136,8 +159,8 @@ client::GroupConfig Member::sample_config() {
   return config;
 }
 
-// Runs one membership, from joining the group to leaving it.
-void Member::stay(const Work& work) {
+client::ClientResult<> Member::keep_membership(const Work& work,
+                                               const std::function<void()>& inside) {
   const client::GroupHooks hooks{
       .find_positions =
           [this](const client::PartitionSet& partitions) { return find_positions(partitions); },
@@ -151,31 +174,46 @@ void Member::stay(const Work& work) {
   TaskGroup beside(env_.tasks);
   if (work.beside) beside.spawn("load.beside", work.beside);
 
+  inside();
+  client::ClientResult<> left = consumer.leave(deadline());
+  note(left);
+  return left;
+}
+
+void Member::consume(const Work& work) {
   const Time leaves =
       spec_.stay ? after(env_.clock.now(), stays_.between(spec_.stay->low, spec_.stay->high))
                  : no_deadline;
   while (!is_done() && (state_.stopping || env_.clock.now() < leaves)) {
-    const std::size_t records_max =
-        state_.stopping ? catching_up_records : static_cast<std::size_t>(spec_.batch);
     const Time asked = state_.now();
-    const client::ClientResult<client::Polled> polled =
-        consumer.poll(can_pay() ? Duration{} : member_fetch_wait, records_max);
-    if (!polled) {
-      note(polled.error());
-      break;
+    const auto records = poll(can_pay() ? Duration{} : member_fetch_wait);
+    if (!records) {
+      note(records.error());
+      return;
     }
 
-    if (polled->retrying.has_value()) note(*polled->retrying);
-    for (const client::PartitionError& failed : polled->errors) recover(failed);
     const Time received = state_.now();
     const bool is_catching_up = state_.stopping;
-    work.process(polled->records);
-    rest(state_.stopping && !polled->records.empty() ? catching_up_pause : spec_.every);
-    if (is_catching_up)
-      note_catching_up(polled->records, std::max(asked, received - member_fetch_wait));
+    work.process(*records);
+    rest(state_.stopping && !records->empty() ? catching_up_pause : spec_.every);
+    if (is_catching_up) note_catching_up(*records, std::max(asked, received - member_fetch_wait));
   }
+}
 
-  note(consumer.leave(deadline()));
+client::ClientResult<std::vector<client::ConsumerRecord>> Member::poll(Duration wait) {
+  const std::size_t records_max =
+      state_.stopping ? catching_up_records : static_cast<std::size_t>(spec_.batch);
+  client::Polled polled = TRY(consumer_->poll(wait, records_max));
+  if (polled.retrying.has_value()) note(*polled.retrying);
+  for (const client::PartitionError& failed : polled.errors) recover(failed);
+  return std::move(polled.records);
+}
+
+client::ClientResult<> Member::commit() {
+  const BegunCommit begun = begin_commit();
+  client::ClientResult<> result = consumer_->commit(begun.offsets, deadline());
+  begun.complete(state_, life_, history_outcome(result), note(result));
+  return result;
 }
 
 Time Member::deadline() const {
@@ -226,17 +264,10 @@ BegunCommit Member::begin_commit() {
 
 client::ClientResult<client::Offsets> Member::fetch_offsets(
     const client::PartitionSet& partitions) {
-  const checkers::OperationId fetch =
-      state_.recorder.invoke_listing(OperationKind::offset_fetch, process_, state_.now());
-  state_.recorder.set_group(fetch, spec_.name);
-  client::ClientResult<client::Offsets> offsets =
-      consumer_->committed(partitions, after(env_.clock.now(), times_.request));
-  if (offsets) {
-    state_.recorder.complete_listing(fetch, state_.now(), Outcome::ok,
-                                     state_.listed(partitions, *offsets));
-  } else {
-    state_.recorder.complete_listing(fetch, state_.now(), Outcome::fail, {}, note(offsets.error()));
-  }
+  auto offsets = record_offset_fetch(state_, process_, spec_.name, partitions, [&] {
+    return consumer_->committed(partitions, after(env_.clock.now(), times_.request));
+  });
+  if (!offsets) note(offsets.error());
   return offsets;
 }
 

@@ -23,6 +23,12 @@ protocol::ApiKey first_request_of(GroupProtocol protocol);
 /// Returns those of the group's protocols that the brokers speak.
 std::vector<GroupProtocol> listed_protocols(const WorkloadState& state, const Members& members);
 
+/// Calls `fetch`, which suspends, and records it as a fetch of the group's committed offsets.
+client::ClientResult<client::Offsets> record_offset_fetch(
+    WorkloadState& state, std::int32_t process, const std::string& group,
+    const client::PartitionSet& partitions,
+    const std::function<client::ClientResult<client::Offsets>()>& fetch);
+
 /// A commit whose invocation is recorded in the history.
 struct BegunCommit {
   checkers::OperationId operation{};
@@ -50,8 +56,18 @@ class Member {
   /// Returns when the group has committed everything that is required.
   void run(const Work& work);
 
-  // The callbacks of Work use the following functions.
+  /// Joins the group, calls `inside`, and leaves. Returns: whether the coordinator knows that.
+  client::ClientResult<> stay(const Work& work, const std::function<void()>& inside);
 
+  // `inside` and the callbacks of Work use the following functions.
+
+  /// Polls and processes records at the pace of the table, until it is time to leave.
+  void consume(const Work& work);
+  /// Suspends for at most `wait`, and recovers from the errors of partitions. The caller records
+  /// the poll. Errors: those that end the membership.
+  client::ClientResult<std::vector<client::ConsumerRecord>> poll(Duration wait);
+  /// Makes one attempt to commit the current positions, and records it. Suspends.
+  client::ClientResult<> commit();
   client::GroupConsumer& consumer() { return *consumer_; }
   std::int32_t generation() const { return consumer_->identity().generation; }
   const ClientTimes& times() const { return times_; }
@@ -80,7 +96,7 @@ class Member {
   bool is_done() const;
   client::ConsumerConfig consumer_config() const;
   client::GroupConfig sample_config();
-  void stay(const Work& work);
+  client::ClientResult<> keep_membership(const Work& work, const std::function<void()>& inside);
   client::ClientResult<client::Positions> find_positions(const client::PartitionSet& partitions);
   void recover(const client::PartitionError& failed);
   void record_reset(const TopicPartition& partition, std::int64_t from, std::int64_t to);

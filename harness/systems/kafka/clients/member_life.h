@@ -7,6 +7,8 @@
 
 namespace faultline::harness {
 
+class StepInbox;
+
 struct MemberLife {
   std::string node;
   std::int64_t index = 0;    // Among the nodes of its table.
@@ -22,6 +24,7 @@ struct MemberLife {
   std::uint64_t assignments = 0;
   std::uint64_t commits = 0;
   std::uint64_t transactions = 0;
+  StepInbox* steps = nullptr;  // If it is set, the node does only what steps tell it.
 };
 
 }  // namespace faultline::harness

@@ -14,6 +14,8 @@
 
 namespace faultline::harness {
 
+class StepInbox;
+
 /// The state of a member's node that survives its restarts.
 struct ShareMemberLife {
   std::string node;
@@ -21,6 +23,7 @@ struct ShareMemberLife {
   std::optional<std::int32_t> process{};  // That of its last start.
   std::size_t first_request = 0;          // No earlier request of the history is of that process.
   std::uint64_t accepted = 0;             // The records that it has accepted before the healing.
+  StepInbox* steps = nullptr;             // If it is set, the node does only what steps tell it.
 };
 
 class ShareLedger {

@@ -7,6 +7,7 @@
 #include "harness/systems/kafka/shares/share_ledger.h"
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/steps/share_steps.h"
 
 namespace faultline::harness {
 namespace {
@@ -53,10 +54,13 @@ class ShareMemberLoad {
         random_(state.client_source(life.node).child(name_).stream("share")) {
     life.process = process_;
     life.first_request = ledger.history().requests.size();
+    if (life.steps != nullptr) steps_.emplace(env.clock, state, ledger, life);
   }
 
   Result<> run() {
-    for (std::uint64_t joins = 0; !is_drained(); ++joins) {
+    std::uint64_t joins = 0;
+    while (steps_ && steps_->await_join()) TRY(stay(name_ + "." + std::to_string(joins++)));
+    for (; !is_drained(); ++joins) {
       if (!ledger_.must_be_empty()) TRY(stay(name_ + "." + std::to_string(joins)));
       TRY(rest(spec_.away));
     }
@@ -99,6 +103,21 @@ class ShareMemberLoad {
   Result<> stay(const std::string& name) {
     client::ShareConsumer consumer(env_, sample_config(), name);
     member_id_ = consumer.member_id();
+    const bool goes_on = !steps_ || steps_->serve(consumer);
+    std::vector<Held> held;
+    if (steps_) {
+      for (client::AcquiredRecord& record : steps_->take_held())
+        held.push_back({std::move(record), Time{}});
+    }
+
+    if (goes_on) TRY(consume(consumer, held));
+    const client::ClientResult<> closed =
+        consumer.close(within(times_.request + 2 * share_fetch_wait));
+    if (steps_) steps_->note_left(closed);
+    return {};
+  }
+
+  Result<> consume(client::ShareConsumer& consumer, std::vector<Held>& held) {
     const Time leave_at =
         spec_.stay ? within(random_.between(spec_.stay->low, spec_.stay->high)) : no_deadline;
     const auto stays = [&] {
@@ -106,7 +125,6 @@ class ShareMemberLoad {
       return state_.stopping || env_.clock.now() < leave_at;
     };
 
-    std::vector<Held> held;
     while (stays()) {
       const auto batch = static_cast<std::int32_t>(spec_.batch);
       auto polled = consumer.poll(share_fetch_wait, state_.stopping ? draining_records : batch);
@@ -123,7 +141,6 @@ class ShareMemberLoad {
       if (!random_.chance(spec_.piggyback)) std::ignore = consumer.commit(within(times_.request));
       TRY(rest(spec_.every));
     }
-    std::ignore = consumer.close(within(times_.request + 2 * share_fetch_wait));
     return {};
   }
 
@@ -226,6 +243,7 @@ class ShareMemberLoad {
   ShareLedger& ledger_;
   // These members change, and exist only in memory.
   RandomStream random_;
+  std::optional<ShareSteps> steps_;
   std::string member_id_;
   bool has_record_limit_ = false;
   std::map<std::int32_t, std::size_t> in_flight_;  // The index of the last request to each broker.

@@ -50,6 +50,9 @@ class SpecChecker {
     check_clients("group", spec_.groups);
     check_clients("pipeline", spec_.pipelines);
     check_clients("share_group", spec_.share_groups);
+    check_racks("consumer", spec_.consumers);
+    check_racks("group", spec_.groups);
+    check_racks("pipeline", spec_.pipelines);
     if (topics_are_known_) check_groups(scenario_, problems_);
     check_program_brokers(scenario_, problems_);
     check_forbidden();
@@ -150,9 +153,36 @@ class SpecChecker {
         problems_.add(path + ".rate", "this contradicts keys, because the partitions take turns");
       if (producer.rate > 0 && producer.every != plain.every)
         problems_.add(path + ".rate", "this replaces every, so state only one of the two");
+      check_key_skew(path + ".key_skew", producer);
       refuse("abort", producer.abort.numerator != 0, false);
       refuse("work", producer.work != plain.work, false);
       refuse("transaction_timeout", producer.transaction_timeout.has_value(), false);
+    }
+  }
+
+  void check_key_skew(const std::string& path, const Producer& producer) {
+    const Ratio skew = producer.key_skew;
+    if (skew.numerator == 0) return;
+    if (producer.keys == 0) problems_.add(path, "this needs keys");
+    if (skew.numerator < skew.denominator - skew.numerator)
+      problems_.add(path,
+                    "expected at least 50%, which is no skew. With 80%, a fifth of the keys get "
+                    "80% of the records");
+  }
+
+  // The brokers of a program may have racks of their own.
+  template <class Client>
+  void check_racks(const std::string& kind, const std::vector<Client>& clients) {
+    if (has_program_brokers(scenario_) || !problems_.was_read("cluster.racks")) return;
+    std::vector<std::string> racks;
+    while (std::ssize(racks) < spec_.cluster.racks.high)
+      racks.push_back("rack-" + std::to_string(racks.size()));
+    for (std::size_t i = 0; i < clients.size(); ++i) {
+      const std::string& rack = clients[i].rack;
+      if (rack.empty() || std::ranges::count(racks, rack) > 0) continue;
+      problems_.add(item_path(kind, i) + ".rack",
+                    racks.empty() ? "this needs cluster.racks"
+                                  : unknown_word("rack", rack, {racks.begin(), racks.end()}));
     }
   }
 

@@ -64,6 +64,7 @@ struct Members {
   std::optional<StartAt> reset{};  // auto.offset.reset
   ClientLibrary library = ClientLibrary::java;
   Isolation isolation = Isolation::read_committed;
+  std::string rack{};  // As for a Consumer.
 
   bool operator==(const Members&) const = default;
 };

@@ -6,6 +6,7 @@
 #include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/kafka/spec/targets.h"
+#include "harness/systems/kafka/steps/stepped_clients.h"
 #include "harness/systems/kafka/system.h"
 
 namespace faultline::harness {
@@ -72,10 +73,14 @@ void KafkaSystem::vary_workload(const Scenario& profile, Scenario& sampled,
   const KafkaSpec& original = spec_of(profile);
   KafkaSpec& spec = spec_of(sampled);
   if (has_applications(sampled)) return;
-  for (Producer& client : spec.producers)
-    client.every = varied_pauses(original_of(client, original.producers).every, 1, random);
-  for (Consumer& client : spec.consumers)
-    client.every = varied_pauses(original_of(client, original.consumers).every, 2, random);
+  for (Producer& client : spec.producers) {
+    if (!follows_steps(profile, client.name))
+      client.every = varied_pauses(original_of(client, original.producers).every, 1, random);
+  }
+  for (Consumer& client : spec.consumers) {
+    if (!follows_steps(profile, client.name))
+      client.every = varied_pauses(original_of(client, original.consumers).every, 2, random);
+  }
   for (Admin& client : spec.admins)
     vary_admin(original_of(client, original.admins), client, random);
   for (Group& client : spec.groups) {

@@ -79,7 +79,7 @@ static EnumNames<StartAt> names_of(StartAt) {
   return names;
 }
 
-static EnumNames<Isolation> names_of(Isolation) {
+EnumNames<Isolation> names_of(Isolation) {
   using enum Isolation;
   static constexpr auto names = std::to_array<std::pair<Isolation, std::string_view>>(
       {{read_uncommitted, "read_uncommitted"}, {read_committed, "read_committed"}});
@@ -181,6 +181,7 @@ static void describe(Fields& fields, Producer& producer) {
   fields.add("rate", producer.rate, {.max = 100'000});
   fields.add("batch", producer.batch, {.min = 1, .max = 10'000});
   fields.add("keys", producer.keys);
+  fields.add("key_skew", producer.key_skew);
   fields.add("tombstones", producer.tombstones);
   // Each value must hold its 8-byte number.
   fields.add("value_bytes", producer.value_bytes, {.min = 8, .max = 16 << 20});
@@ -213,6 +214,7 @@ static void describe(Fields& fields, Consumer& consumer) {
   fields.add("max_bytes", consumer.max_bytes, {.min = 1, .max = 1 << 30});
   fields.add("seek_every", consumer.seek_every);
   fields.add("isolation", consumer.isolation);
+  fields.add("rack", consumer.rack);
 }
 
 static void describe(Fields& fields, Admin& admin) {
@@ -256,6 +258,7 @@ static void describe_members(Fields& fields, Members& members) {
   fields.add("metadata_max_age", members.metadata_max_age, at_least_one);
   fields.add("library", members.library);
   fields.add("isolation", members.isolation);
+  fields.add("rack", members.rack);
 }
 
 static void describe(Fields& fields, Group& group) {

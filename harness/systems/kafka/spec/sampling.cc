@@ -9,6 +9,7 @@
 #include "harness/systems/kafka/spec/server_settings.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
+#include "harness/systems/kafka/steps/stepped_clients.h"
 #include "harness/systems/kafka/system.h"
 
 namespace faultline::harness {
@@ -34,6 +35,7 @@ class SpecSampler {
   // producer with acks=all stays on. If the scenario has none, its first producer stays on.
   void switch_clients() {
     if (std::ranges::count(sampled_.scenario.swarm, SwarmGroup::clients) == 0) return;
+    if (is_run_by_steps(sampled_.scenario)) return;  // A step may name any client and any topic.
 
     const std::vector<Producer> all = spec_.producers;
     const auto waits = [](const Producer& client) { return client.acks == Acks::all; };

@@ -68,6 +68,7 @@ struct Producer {
   std::int64_t rate = 0;
   Range<std::int64_t> batch{1, 5};
   std::int64_t keys = 0;   // The number of distinct keys, or 0 for records without a key.
+  Ratio key_skew{0, 1};    // See sample_key().
   Ratio tombstones{0, 1};  // The share of records without a value.
   Range<std::int64_t> value_bytes{16, 200};
   Acks acks = Acks::all;
@@ -105,6 +106,7 @@ struct Consumer {
   std::int64_t max_bytes = 1 << 20;
   Duration seek_every{};                 // The average time between seeks, or 0s for no seeks.
   std::optional<Isolation> isolation{};  // If it is unset, isolation_of() decides.
+  std::string rack{};  // client.rack. If it is empty, ClusterTraits::consumer_racks decides.
 
   bool operator==(const Consumer&) const = default;
 };
@@ -256,6 +258,7 @@ struct KafkaSpec {
 void describe(Fields& fields, KafkaSpec& spec);
 EnumNames<Like> names_of(Like);
 EnumNames<Codec> names_of(Codec);
+EnumNames<Isolation> names_of(Isolation);
 EnumNames<AdminAction> names_of(AdminAction);
 EnumNames<ActionKind> names_of(ActionKind);
 EnumNames<CoreKind> names_of(CoreKind);

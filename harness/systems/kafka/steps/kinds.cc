@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/steps/performer.h"
+#include "harness/systems/kafka/steps/client_step.h"
 #include "harness/systems/kafka/system.h"
 
 namespace faultline::harness {
@@ -12,6 +13,7 @@ namespace faultline::harness {
 std::vector<const StepKind*> KafkaSystem::step_kinds() const {
   const std::initializer_list<std::span<const StepKind>> lists{
       // The operations of the clients.
+      client_step_kinds(),
 
       // The actions of an operator.
   };

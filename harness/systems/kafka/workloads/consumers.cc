@@ -19,8 +19,9 @@ class ConsumersWorkload final : public Workload {
     for (const Consumer& table : state_.spec.consumers) {
       for (std::int64_t i = 0; i < table.count; ++i) {
         auto& entry = *starts_.emplace(ScenarioClients::node_name(table.name, i), 0).first;
-        clients.add_client(entry.first, [this, &table, &entry](Env& env) {
-          run_consumer(env, state_, table, entry.first, entry.second);
+        StepInbox* const steps = clients.add_inbox(entry.first);
+        clients.add_client(entry.first, [this, &table, &entry, steps](Env& env) {
+          run_consumer(env, state_, table, entry.first, entry.second, steps);
         });
       }
     }

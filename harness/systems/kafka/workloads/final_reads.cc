@@ -14,6 +14,7 @@
 #include "broker/client/admin/admin.h"
 #include "harness/systems/kafka/clients/final_reader.h"
 #include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/steps/stepped_clients.h"
 #include "harness/systems/kafka/topics/retained_topics.h"
 #include "harness/systems/kafka/workloads/final_checks.h"
 #include "harness/systems/kafka/workloads/retrying_admin.h"
@@ -166,7 +167,8 @@ class CheckingReader final : public FinalReader {
 bool may_begin_in_middle(const Scenario& scenario, const std::string& topic) {
   const auto may_seek = [&](const Consumer& one) {
     return (one.topics.empty() || std::ranges::count(one.topics, topic) > 0) &&
-           (one.start != StartAt::earliest || one.seek_every > 0s);
+           (one.start != StartAt::earliest || one.seek_every > 0s ||
+            follows_steps(scenario, one.name));
   };
   const auto begins_at_end = [&](const Members* group) {
     return std::ranges::count(topics_read_by(scenario, *group), topic) > 0 &&

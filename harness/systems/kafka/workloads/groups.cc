@@ -13,6 +13,7 @@
 #include "harness/systems/kafka/omissions.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/tolerance.h"
+#include "harness/systems/kafka/steps/stepped_clients.h"
 #include "harness/systems/kafka/workloads/needed_requests.h"
 #include "harness/systems/kafka/workloads/recent_work.h"
 #include "harness/systems/kafka/workloads/scenario_clients.h"
@@ -85,7 +86,7 @@ class GroupsWorkload final : public Workload {
     add_stuck_groups(omissions);
     // The other members read all records, so the group's figures do not show this.
     for (const auto& [node, life] : lives_) {
-      if (life.assignments == 0 && !life.refusal.empty())
+      if (life.steps == nullptr && life.assignments == 0 && !life.refusal.empty())
         omissions.add(OmissionList::Kind::refused_client,
                       {"member " + node + " got no partition", life.refusal, true});
     }
@@ -135,6 +136,7 @@ class GroupsWorkload final : public Workload {
     }
 
     for (const Group& group : omissions.stated().groups) {
+      if (follows_steps(state_.scenario, group.name)) continue;  // Each step has told its outcome.
       const bool was_off = OmissionList::is_off(group, groups_);
       const auto& [has_succeeded, why] = commits[group.name];
       if (was_off || (!has_succeeded && !why.empty()))

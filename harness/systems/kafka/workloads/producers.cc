@@ -10,6 +10,7 @@
 #include "harness/systems/kafka/clients/producer_load.h"
 #include "harness/systems/kafka/omissions.h"
 #include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/steps/stepped_clients.h"
 #include "harness/systems/kafka/workloads/needed_requests.h"
 #include "harness/systems/kafka/workloads/recent_work.h"
 #include "harness/systems/kafka/workloads/scenario_clients.h"
@@ -57,7 +58,7 @@ class ProducersWorkload final : public Workload {
       const bool was_off = OmissionList::is_off(producer, state_.spec.producers);
       for (std::int64_t i = 0; i < producer.count; ++i) {
         const std::string node = ScenarioClients::node_name(producer.name, i);
-        if (!sends[node].has_succeeded)
+        if (!sends[node].has_succeeded && !follows_steps(state_.scenario, node))
           omissions.add_client(OmissionList::Kind::idle_client,
                                "producer " + node + " wrote no record", sends[node].last_error,
                                was_off);

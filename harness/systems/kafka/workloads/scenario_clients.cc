@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/systems/kafka/steps/stepped_clients.h"
 #include "harness/systems/kafka/workloads/needed_requests.h"
 #include "harness/systems/kafka/workloads/workload_list.h"
 
@@ -20,6 +21,19 @@ bool achieved_anything(const checkers::LogHistory& history) {
                                operation.kind == checkers::OperationKind::poll;
     return moves_records && operation.told() == checkers::Outcome::ok && operation.record_count > 0;
   });
+}
+
+/// Returns whether rules apply to anything else that steps have done: to the records of a
+/// transaction that did not commit, or to the partitions and offsets of a member.
+bool has_checkable_steps(const RunState& state) {
+  const auto is_of_member = [](const checkers::LogOperation& operation) {
+    return (operation.kind == checkers::OperationKind::rebalance ||
+            operation.kind == checkers::OperationKind::commit) &&
+           operation.outcome == checkers::Outcome::ok && operation.record_count > 0;
+  };
+  return std::ranges::any_of(state.acknowledged,
+                             [](const auto& one) { return !one.second.empty(); }) ||
+         std::ranges::any_of(state.recorder.history().operations, is_of_member);
 }
 
 }  // namespace
@@ -41,6 +55,10 @@ ScenarioClients::ScenarioClients(RunState& state) : state_(state) {
 
 sim::NodeId ScenarioClients::add_client(const std::string& name, sim::Program program) {
   return clients_.emplace_back(state_.run.add_node(name, std::move(program)));
+}
+
+StepInbox* ScenarioClients::add_inbox(const std::string& node) {
+  return follows_steps(state_.scenario, node) ? &inboxes_[node] : nullptr;
 }
 
 std::string ScenarioClients::node_name(const std::string& table, std::int64_t index) {
@@ -70,14 +88,21 @@ void ScenarioClients::start() {
   for (Workload* const workload : in_order_of_finish_) workload->start();
 }
 
+void ScenarioClients::before_end(const std::string& node) {
+  for (const auto& workload : workloads_) workload->before_end(node);
+  if (inboxes_.contains(node)) inbox(node).cut_short("the process of " + node + " has ended");
+}
+
 void ScenarioClients::note_end_of_workload() {
-  have_achieved_ = achieved_anything(state_.recorder.history());
+  have_achieved_ = achieved_anything(state_.recorder.history()) ||
+                   (is_run_by_steps(state_.scenario) && has_checkable_steps(state_));
 }
 
 void ScenarioClients::stop() {
   state_.stopping = true;
   stopped_at_ = state_.now();
   for (const auto& workload : workloads_) workload->stop();
+  for (auto& [node, inbox] : inboxes_) inbox.close();
 }
 
 std::optional<Time> ScenarioClients::finish(Time deadline) {

@@ -11,6 +11,7 @@
 
 #include "harness/systems/kafka/clients/member_life.h"
 #include "harness/systems/kafka/run_state.h"
+#include "harness/systems/kafka/steps/step_inbox.h"
 #include "harness/systems/kafka/workloads/test_series.h"
 #include "harness/systems/kafka/workloads/workload.h"
 
@@ -36,10 +37,16 @@ class ScenarioClients {
     for (std::int64_t i = 0; i < table.count; ++i) {
       const std::string node = node_name(table.name, i);
       MemberLife& life = lives[node] = {.node = node, .index = i, .sender = new_sender()};
+      life.steps = add_inbox(node);
+      if (life.steps != nullptr) life.steps->life = &life;
       add_client(node,
                  [this, &table, &life, program](Env& env) { program(env, state_, table, life); });
     }
   }
+  /// Returns the inbox for the node's steps, or nullptr if the node works at its own rate.
+  StepInbox* add_inbox(const std::string& node);
+  /// Requires: add_inbox() has returned one.
+  StepInbox& inbox(const std::string& node) { return inboxes_.at(node); }
   static std::string node_name(const std::string& table, std::int64_t index);
   /// Allocates an id for the sender of records (record_number.h).
   std::uint32_t new_sender() { return senders_++; }
@@ -55,6 +62,8 @@ class ScenarioClients {
   std::string unlisted_request() const;
   void create_topics_again(Duration delay);
   void start();
+  /// A fault is about to end the process of any node.
+  void before_end(const std::string& node);
   /// Records whether any client has sent or read a record so far. This excludes the final reader,
   /// which runs later in a fault-free cluster.
   void note_end_of_workload();
@@ -79,6 +88,7 @@ class ScenarioClients {
   RunState& state_;
   std::uint32_t senders_ = 0;
   std::vector<sim::NodeId> clients_;
+  std::map<std::string, StepInbox> inboxes_;  // By node.
   std::vector<std::unique_ptr<Workload>> workloads_;
   std::vector<Workload*> in_order_of_finish_;
   // These members change, and exist only in memory.

@@ -161,6 +161,7 @@ class ShareGroupsWorkload final : public Workload {
     // A member sends no record. But the ids of later senders are in the records of saved seeds.
     clients_.new_sender();
     MemberNode& member = members_[name] = {.ledger = &ledger, .life = {.node = name}};
+    member.life.steps = clients_.add_inbox(name);
     member.node = state_.run.add_node(name, [this, &member](Env& env) {
       run_share_member(env, state_, *member.ledger, member.life);
     });

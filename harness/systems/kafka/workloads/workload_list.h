@@ -19,6 +19,7 @@ namespace faultline::harness {
   WORKLOAD(access_attempts) \
   WORKLOAD(topics) \
   WORKLOAD(failed_calls) \
+  WORKLOAD(client_steps) \
   WORKLOAD(final_reads) \
   WORKLOAD(end_reads)
 // clang-format on
