@@ -50,16 +50,13 @@ class ClientStepsWorkload final : public Workload, private StepPerformer {
     if (!step.member.empty()) posted.of_member = &clients_.inbox(node_of(step.member));
     if (step.key) posted.key_number = number_for(step.key->bytes);
     if (step.operation == ClientOperation::send) choose_values(posted, *inbox.life);
+    sim::World& world = state_.world;
     // The seed may have sampled fewer partitions than the scenario allows.
     if (!step.topic.empty() && step.partition >= state_.topics[step.topic].partitions)
       return posted.fail("the topic has no such partition");
+    if (!world.is_running(world.node_named(node))) return posted.fail(node + " is not running");
 
     inbox.post(posted);
-    sim::World& world = state_.world;
-    // A restart that is due now comes first.
-    world.schedule(after(world.now(), 1ns), [&world, &posted, node] {
-      if (!world.is_running(world.node_named(node))) posted.cut_short(node + " is not running");
-    });
     const Duration wait = step.operation == ClientOperation::poll ? step.wait : Duration{};
     world.schedule(after(world.now(), wait + step.timeout),
                    [&posted] { posted.cut_short("the step has timed out"); });

@@ -5,7 +5,7 @@
 
 #include "broker/client/consumer/group_consumer.h"
 #include "harness/systems/kafka/clients/member.h"
-#include "harness/systems/kafka/steps/step_values.h"
+#include "harness/systems/kafka/steps/client_values.h"
 #include "harness/systems/kafka/steps/stepped_clients.h"
 
 namespace faultline::harness {

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "harness/systems/kafka/steps/step_values.h"
+#include "harness/systems/kafka/steps/client_values.h"
 
 namespace faultline::harness {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/like.h"
-#include "harness/systems/kafka/steps/step_values.h"
+#include "harness/systems/kafka/steps/client_values.h"
 
 namespace faultline::harness {
 namespace {

@@ -1,19 +1,11 @@
-#include "harness/systems/kafka/steps/step_values.h"
+#include "harness/systems/kafka/steps/client_values.h"
 
 #include <utility>
 
+#include "harness/steps/step_values.h"
 #include "harness/systems/kafka/workloads/record_key.h"
 
 namespace faultline::harness {
-namespace {
-
-Node value_with_key(std::string key, Node value) {
-  Node table;
-  table.entries.push_back({std::move(key), std::move(value)});
-  return table;
-}
-
-}  // namespace
 
 StepOutcome step_outcome(checkers::Outcome outcome, std::string error, Node value) {
   using enum StepOutcome::Kind;
@@ -27,17 +19,16 @@ StepOutcome step_outcome(const client::ClientResult<>& result, Node value) {
 }
 
 Node record_value(WorkloadState& state, const client::ConsumerRecord& record) {
-  Node table;
-  table.entries = {{"topic", node_of(record.partition.topic)},
-                   {"partition", node_of(std::int64_t{record.partition.partition})},
-                   {"offset", node_of(record.offset)},
-                   {"value", node_of(state.history_record(record).value)}};
+  Node table = table_of({{"topic", record.partition.topic},
+                         {"partition", record.partition.partition},
+                         {"offset", record.offset},
+                         {"value", state.history_record(record).value}});
   if (record.key) table.entries.push_back({"key", node_of_key(client::text_of(record.key))});
   return table;
 }
 
 Node records_value(std::vector<Node> records) {
-  return value_with_key("records", array_of(std::move(records)));
+  return table_of({{"records", array_of(std::move(records))}});
 }
 
 Node records_value(WorkloadState& state, std::span<const client::ConsumerRecord> records) {
@@ -51,13 +42,13 @@ Node offsets_value(const client::Offsets& offsets) {
   Node table;
   for (const auto& [partition, offset] : offsets)
     table.entries.push_back({to_string(partition), node_of(offset)});
-  return value_with_key("offsets", std::move(table));
+  return table_of({{"offsets", std::move(table)}});
 }
 
 Node partitions_value(const client::PartitionSet& partitions) {
   std::vector<Node> names;
   for (const TopicPartition& partition : partitions) names.push_back(node_of(to_string(partition)));
-  return value_with_key("partitions", array_of(std::move(names)));
+  return table_of({{"partitions", array_of(std::move(names))}});
 }
 
 }  // namespace faultline::harness
