@@ -57,6 +57,9 @@ class LinearizableHistory {
   /// Records that the operation certainly had no effect.
   void fail(std::size_t operation) { end(operation, checkers::Outcome::fail); }
 
+  /// Keeps an operation that the model cannot express out of the check. The run still lists it.
+  void leave_out(std::size_t operation) { operations_.erase(operation); }
+
   /// Call this function from Deployment::check(). A run in which no operation succeeded is vacuous.
   void check() {
     std::vector<Operation> possible;

@@ -1,7 +1,7 @@
 faultline_component(zookeeper_system
   SUBFOLDERS . workloads
   COLD system.cc spec.cc explainer.cc decoder.cc script_player.cc program_servers.cc
-    external_ensemble.cc real_ensemble.cc
+    external_ensemble.cc real_ensemble.cc step_kinds.cc
   WARM
   ALONE built_in_scenarios.cc script_files.cc
   DEPS harness programs real campaign coordination linearizability quorum_monitors zookeeper_server

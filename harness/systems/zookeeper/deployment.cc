@@ -43,6 +43,8 @@ class EnsembleDeployment final : public Deployment {
       transaction.at = Time{};
   }
 
+  StepPerformer* step_performer() override { return workloads_.performer(); }
+
   void settle() override {
     if (state_.run.is_beyond_fault_model()) return histories_.settle();
     const Time healed = state_.now();

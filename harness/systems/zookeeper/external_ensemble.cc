@@ -31,6 +31,8 @@ class ExternalEnsemble final : public Deployment {
     return await_progress(state_.run, [this] { return unserving_server(); });
   }
 
+  StepPerformer* step_performer() override { return workloads_.performer(); }
+
   bool check_episode() override {
     if (!servers_->await_ready()) return false;
     const Time healed = state_.now();

@@ -21,6 +21,7 @@
 #include "harness/systems/zookeeper/real_ensemble.h"
 #include "harness/systems/zookeeper/script_files.h"
 #include "harness/systems/zookeeper/spec.h"
+#include "harness/systems/zookeeper/step_kinds.h"
 #include "quorum/catalog/bugs.h"
 #include "quorum/catalog/probes.h"
 #include "zookeeper/catalog/bugs.h"
@@ -54,6 +55,7 @@ void check_memory(const Scenario& scenario, Problems& problems) {
 
   MemoryEstimate memory;
   for (std::size_t i = 0; i < clients.size(); ++i) {
+    if (clients[i].workload == WorkloadKind::steps) continue;
     const Duration period =
         mean_pause(clients[i].every) + 2 * mean_latency(scenario.network.latency);
     const std::int64_t steps = scenario.duration / period;
@@ -111,6 +113,7 @@ class ZooKeeperSystem final : public System,
     if (!has_program_servers(scenario)) return {};
     return {behaviour_row(zookeeper_spec_of(scenario).ensemble.program)};
   }
+  std::vector<const StepKind*> step_kinds() const override { return client_step_kinds(); }
   reports::Decoder decoder() const override { return wire_decoder(); }
   const Explainer* explainer() const override { return &explainer_; }
 
@@ -123,7 +126,8 @@ class ZooKeeperSystem final : public System,
     NodeNames lockers;
     for (const ClientSpec& client : single_clients(zookeeper_spec_of(scenario))) {
       topology.clients.push_back(client.name);
-      if (client.workload == WorkloadKind::lock) lockers.push_back(client.name);
+      if (client.workload == WorkloadKind::lock || client.workload == WorkloadKind::steps)
+        lockers.push_back(client.name);
     }
     if (has_program_servers(scenario)) {
       add_server_program(topology, ensemble.program, topology.servers);
@@ -202,13 +206,16 @@ class ZooKeeperSystem final : public System,
     sampled.fix("snapshot_after_bytes", spec.ensemble.snapshot_after_bytes);
     sampled.fix("snapshot_piece_bytes", spec.ensemble.snapshot_piece_bytes);
 
-    // The first client is never disabled, so that each run tests something.
+    // The first client is never disabled, so that each run tests something. Nor is one that steps
+    // may name.
     std::vector<bool> is_off{false};
     for (std::size_t i = 1; i < spec.clients.size(); ++i) {
       const ClientSpec& client = spec.clients[i];
-      is_off.push_back(!sampled.stays(
-          SwarmGroup::clients,
-          "client " + (client.name.empty() ? std::string(name_of(client.workload)) : client.name)));
+      is_off.push_back(
+          client.workload != WorkloadKind::steps &&
+          !sampled.stays(SwarmGroup::clients,
+                         "client " + (client.name.empty() ? std::string(name_of(client.workload))
+                                                          : client.name)));
     }
     erase_marked(spec.clients, is_off);
     spec.clients = single_clients(spec);

@@ -24,6 +24,7 @@ Worker::~Worker() { workload_.forget(spec_.name); }
 
 Result<> Worker::run() {
   TRY(workload_.set_up(*this));
+  while (workload_.sets_own_pace()) TRY(workload_.step(*this));
   for (;;) {
     TRY(pause());
     // A request that waits for a connection would stay open for a long time, and make the search

@@ -31,11 +31,15 @@ class Workload {
   /// Is called again and again, each time after a pause and with a connection. Suspends. Errors:
   /// as for set_up().
   virtual Result<> step(Worker& worker) = 0;
+  /// Returns whether step() is called without a pause, and also without a connection.
+  virtual bool sets_own_pace() const { return false; }
   /// The client's session or process has ended, and so it believes nothing any more.
   virtual void forget(const std::string& /*client*/) {}
 
   // --- during the faults ---
 
+  /// Returns what performs the steps of the scenario, if they are its own.
+  virtual StepPerformer* performer() { return nullptr; }
   /// Returns the clients that have this role now.
   virtual NodeNames resolve(std::string_view /*role*/) const { return {}; }
   virtual void add_status(std::vector<reports::Row>& /*rows*/) const {}

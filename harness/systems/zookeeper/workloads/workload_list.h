@@ -14,5 +14,6 @@
   WORKLOAD(read, "read") \
   WORKLOAD(secrets, "secrets") \
   WORKLOAD(reconfig, "reconfig") \
-  WORKLOAD(script, "script")
+  WORKLOAD(script, "script") \
+  WORKLOAD(steps, "steps")
 // clang-format on

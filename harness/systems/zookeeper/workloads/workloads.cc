@@ -31,6 +31,13 @@ void Workloads::run(Env& env, const ClientSpec& client) {
   }
 }
 
+StepPerformer* Workloads::performer() const {
+  for (const auto& [kind, workload] : workloads_) {
+    if (StepPerformer* const found = workload->performer()) return found;
+  }
+  return nullptr;
+}
+
 NodeNames Workloads::resolve(std::string_view role) const {
   for (const auto& [kind, workload] : workloads_) {
     if (NodeNames found = workload->resolve(role); !found.empty()) return found;

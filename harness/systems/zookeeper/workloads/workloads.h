@@ -17,6 +17,7 @@ class Workloads {
   /// until the process is ended.
   void run(Env& env, const ClientSpec& client);
 
+  StepPerformer* performer() const;
   NodeNames resolve(std::string_view role) const;
   void add_status(std::vector<reports::Row>& rows) const;
 

@@ -1,0 +1,109 @@
+#include "harness/systems/zookeeper/workloads/znode_history.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+
+namespace faultline::harness::zk {
+namespace {
+
+using linearizability::ZnodeInput;
+using linearizability::ZnodeOutput;
+
+std::string_view top_level_of(std::string_view path) { return path.substr(0, path.find('/', 1)); }
+
+std::optional<ZnodeInput::Kind> linearizable_kind(const ClientStep& step) {
+  if (step.is_read() && !step.sync) return std::nullopt;
+  switch (step.verb) {
+    case ClientStep::Verb::create: return ZnodeInput::Kind::create;
+    case ClientStep::Verb::get: return ZnodeInput::Kind::get;
+    case ClientStep::Verb::set: return ZnodeInput::Kind::set;
+    case ClientStep::Verb::remove: return ZnodeInput::Kind::remove;
+    case ClientStep::Verb::children: return ZnodeInput::Kind::children;
+    case ClientStep::Verb::exists: return ZnodeInput::Kind::exists;
+    default: return std::nullopt;
+  }
+}
+
+std::optional<ZnodeOutput::Error> modelled_error(zookeeper::ErrorCode error) {
+  switch (error) {
+    case zookeeper::ErrorCode::ok: return ZnodeOutput::Error::none;
+    case zookeeper::ErrorCode::no_node: return ZnodeOutput::Error::no_node;
+    case zookeeper::ErrorCode::node_exists: return ZnodeOutput::Error::node_exists;
+    case zookeeper::ErrorCode::not_empty: return ZnodeOutput::Error::not_empty;
+    case zookeeper::ErrorCode::bad_version: return ZnodeOutput::Error::bad_version;
+    default: return std::nullopt;
+  }
+}
+
+}  // namespace
+
+std::optional<std::size_t> ZnodeHistory::invoke(const ClientStep& step,
+                                                const zookeeper::Request& request) {
+  const std::optional<ZnodeInput::Kind> kind = linearizable_kind(step);
+  if (!kind) return std::nullopt;
+  if (step.ephemeral) leave_out(step.path);
+  if (kind == ZnodeInput::Kind::create && top_level_of(step.path) == step.path) {
+    if (step.sequential) numbered_.push_back(step.path);
+    created_.insert(step.path);
+  }
+
+  const std::size_t operation =
+      history_.invoke({*kind, step.path, number_of(request.operation.data),
+                       request.operation.version, step.sequential});
+  shown_[operation] = {step.path, to_string(request), !step.is_read()};
+  return operation;
+}
+
+void ZnodeHistory::complete(std::size_t operation, const zookeeper::Response& response) {
+  using zookeeper::OpCode;
+  shown_.at(operation).text += ": " + to_string(response);
+  const std::optional<ZnodeOutput::Error> error = modelled_error(response.error);
+  if (!error) return history_.fail(operation);
+  if (error != ZnodeOutput::Error::none) return history_.ok(operation, {.error = *error});
+
+  const bool has_version = !is_create(response.code) && response.code != OpCode::remove;
+  history_.ok(operation, {.path = response.path,
+                          .data = number_of(response.data),
+                          .version = has_version ? response.stat.version : -1,
+                          .names = response.names});
+}
+
+void ZnodeHistory::leave_out(std::string_view path) { left_out_.emplace(top_level_of(path)); }
+
+// The model's values are integers. A natural number stands for itself, and any other text gets a
+// negative one.
+linearizability::Value ZnodeHistory::number_of(const zookeeper::Data& data) {
+  if (!data) return linearizability::nil;
+  const std::string text(as_text(*data));
+  const linearizability::Value number = integer_value<linearizability::Value>(text).value_or(-1);
+  if (number >= 0 && std::to_string(number) == text) return number;
+  return numbers_.try_emplace(text, -1 - std::ssize(numbers_)).first->second;
+}
+
+bool ZnodeHistory::is_modelled(std::string_view path) const {
+  const std::string_view top = top_level_of(path);
+  const auto is_numbered = [&](const std::string& prefix) { return top.starts_with(prefix); };
+  return created_.contains(top) && !left_out_.contains(top) &&
+         std::ranges::none_of(numbered_, is_numbered);
+}
+
+void ZnodeHistory::check() {
+  std::vector<reports::Operation>& operations = run_.result.operations;
+  bool has_result = false;
+  for (const auto& [index, shown] : shown_) {
+    if (run_.skips(!is_modelled(shown.path), "steps on znodes that the model of a tree leaves out"))
+      history_.leave_out(index);
+    else
+      has_result = has_result || operations[index].outcome == checkers::Outcome::ok;
+  }
+  if (has_result) history_.check();
+
+  for (auto& [index, shown] : shown_) {
+    operations[index].text = std::move(shown.text);
+    operations[index].writes = shown.writes;
+    operations[index].subjects = {shown.path};
+  }
+}
+
+}  // namespace faultline::harness::zk
