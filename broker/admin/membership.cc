@@ -83,8 +83,8 @@ ClientResult<Holdings> holdings_of(const Administration& cluster, std::int32_t b
   return holdings;
 }
 
-ClientResult<controller::ClusterLayout> describe_layout(const Administration& cluster) {
-  controller::ClusterLayout layout;
+ClientResult<client::ClusterLayout> describe_layout(const Administration& cluster) {
+  client::ClusterLayout layout;
   for (const auto& [id, broker] : TRY(cluster.admin.describe_cluster(cluster.deadline())).brokers) {
     layout.racks[id] = broker.rack.value_or("");
     if (!broker.is_fenced) layout.serving.insert(id);

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "broker/admin/administration.h"
-#include "broker/controller/move_plan.h"
+#include "broker/client/admin/move_plan.h"
 
 namespace faultline::admin {
 
@@ -39,6 +39,6 @@ struct Holdings {
 
 client::ClientResult<Holdings> holdings_of(const Administration& cluster, std::int32_t broker);
 /// Returns the cluster's current brokers, racks and replicas.
-client::ClientResult<controller::ClusterLayout> describe_layout(const Administration& cluster);
+client::ClientResult<client::ClusterLayout> describe_layout(const Administration& cluster);
 
 }  // namespace faultline::admin

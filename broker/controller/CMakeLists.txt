@@ -1,5 +1,4 @@
 faultline_component(controller
-  COLD move_plan.cc
   WARM
   HOT controller.cc election.cc liveness.cc sessions.cc
   DEPS sasl base protocol replication metadata

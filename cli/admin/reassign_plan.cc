@@ -22,16 +22,15 @@ using client::ClientResult;
 
 constexpr std::size_t moves_shown_max = 20;
 
-std::set<std::int32_t> brokers_with_replicas(const controller::ClusterLayout& layout) {
+std::set<std::int32_t> brokers_with_replicas(const client::ClusterLayout& layout) {
   std::set<std::int32_t> brokers;
   for (const auto& [name, replicas] : layout.partitions)
     brokers.insert(replicas.begin(), replicas.end());
   return brokers;
 }
 
-Result<controller::Assignment> plan_moves(const ReassignOptions& options,
-                                          controller::ClusterLayout layout,
-                                          const std::set<std::int32_t>& cordoned) {
+Result<client::Assignment> plan_moves(const ReassignOptions& options, client::ClusterLayout layout,
+                                      const std::set<std::int32_t>& cordoned) {
   const std::set<std::int32_t> holders = brokers_with_replicas(layout);
   for (const std::int32_t id : cordoned) layout.serving.erase(id);
   if (options.action == ReassignOptions::Action::balance) {
@@ -43,15 +42,15 @@ Result<controller::Assignment> plan_moves(const ReassignOptions& options,
                 "broker {0} has replicas, but is not serving: start it, or `reassign drain {0}`",
                 id));
     }
-    return controller::plan_balance(layout);
+    return client::plan_balance(layout);
   }
 
   for (const std::int32_t id : options.brokers) {
     if (!holders.contains(id) && !layout.racks.contains(id))
       return Error(Errc::invalid_argument, fmt::format("there is no broker {}", id));
   }
-  auto targets = controller::plan_drain(layout, {options.brokers.begin(), options.brokers.end()},
-                                        options.shrink);
+  auto targets =
+      client::plan_drain(layout, {options.brokers.begin(), options.brokers.end()}, options.shrink);
   if (targets) return targets;
   return Error(Errc::closed,
                targets.error().detail + ": add a broker, or accept fewer replicas with --shrink");
@@ -59,7 +58,7 @@ Result<controller::Assignment> plan_moves(const ReassignOptions& options,
 
 /// Fails if a partition in `targets` has no leader. Its reassignment would never end, because a new
 /// replica copies from the leader.
-ClientResult<> check_leaders(const Administration& cluster, const controller::Assignment& targets) {
+ClientResult<> check_leaders(const Administration& cluster, const client::Assignment& targets) {
   for (const auto& [topic, description] :
        TRY(client::list_all_topics(cluster.admin.cluster(), cluster.deadline()))) {
     for (const auto& [index, partition] : description.partitions) {

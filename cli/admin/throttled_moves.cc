@@ -14,9 +14,9 @@
 namespace faultline::cli {
 namespace {
 
+using client::Assignment;
 using client::ClientResult;
 using client::ConfigChange;
-using controller::Assignment;
 // The first key is for leaders, and the second key is for followers.
 using ThrottleKeys = std::array<std::string_view, 2>;
 
@@ -242,7 +242,7 @@ ClientResult<> finish_moves(const Administration& cluster) {
     TRY(sleep_until(after(cluster.clock.now(), move_poll_pause)));
   }
 
-  const controller::ClusterLayout layout = TRY(admin::describe_layout(cluster));
+  const client::ClusterLayout layout = TRY(admin::describe_layout(cluster));
   std::set<std::string> topics;
   for (const auto& [name, replicas] : layout.partitions) topics.insert(name.topic);
   TRY(unthrottle_replicas(cluster, topics));

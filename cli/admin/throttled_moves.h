@@ -7,7 +7,7 @@
 #include <string>
 
 #include "broker/admin/membership.h"
-#include "broker/controller/move_plan.h"
+#include "broker/client/admin/move_plan.h"
 #include "cli/admin/admin_command.h"
 
 namespace faultline::cli {
@@ -16,8 +16,8 @@ namespace faultline::cli {
 using PartitionSizes = std::map<TopicPartition, std::int64_t>;
 
 struct PlannedMoves {
-  controller::ClusterLayout layout;  // The layout before the reassignments.
-  controller::Assignment targets;
+  client::ClusterLayout layout;  // The layout before the reassignments.
+  client::Assignment targets;
   PartitionSizes sizes;
 
   /// Returns the brokers that get a new replica of the partition.

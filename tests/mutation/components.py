@@ -29,7 +29,7 @@ LEFT_OUT = (
     "lib/quorum/catalog/",  # tables of names
     # commands that no server runs
     "zookeeper/tree/import",
-    "broker/controller/move_plan",
+    "broker/client/admin/move_plan",
     "broker/replica/repair/salvage",
     # they read settings, or only report to an operator
     "lib/quorum/node/reporter",

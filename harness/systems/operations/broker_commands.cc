@@ -50,8 +50,8 @@ ClientResult<> ensure_voter(const Administration& cluster, std::int32_t id,
 ClientResult<> drain_broker(const Administration& cluster, std::int32_t id) {
   Error unfinished(Errc::closed, "partitions are being moved");
   if (!TRY(cluster.admin.list_reassignments(cluster.deadline())).empty()) return unfinished;
-  const controller::Assignment moves =
-      TRY(controller::plan_drain(TRY(admin::describe_layout(cluster)), {id}, false));
+  const client::Assignment moves =
+      TRY(client::plan_drain(TRY(admin::describe_layout(cluster)), {id}, false));
   if (moves.empty()) return {};
   TRY(cluster.admin.alter_reassignments({moves.begin(), moves.end()}, cluster.deadline()));
   return unfinished;

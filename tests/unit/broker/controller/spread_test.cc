@@ -1,11 +1,13 @@
 // Tests properties of replica placement and reassignment plans, on clusters of many shapes.
-#include "broker/controller/move_plan.h"
+#include "broker/client/admin/move_plan.h"
 #include "broker/controller/placement.h"
 #include "cluster_fixture.h"
 
 using namespace faultline;
 using namespace faultline::controller;
 using namespace faultline::controller::testing;
+using client::Assignment;
+using client::ClusterLayout;
 
 namespace {
 

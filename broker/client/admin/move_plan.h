@@ -16,7 +16,7 @@
 #include "base/result.h"
 #include "base/topic_partition.h"
 
-namespace faultline::controller {
+namespace faultline::client {
 
 /// The replicas of each partition, with the preferred leader first.
 using Assignment = std::map<TopicPartition, std::vector<std::int32_t>>;
@@ -40,4 +40,4 @@ Assignment plan_balance(const ClusterLayout& layout);
 Result<Assignment> plan_drain(ClusterLayout layout, const std::set<std::int32_t>& leaving,
                               bool may_shrink);
 
-}  // namespace faultline::controller
+}  // namespace faultline::client

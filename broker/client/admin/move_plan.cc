@@ -1,4 +1,4 @@
-#include "broker/controller/move_plan.h"
+#include "broker/client/admin/move_plan.h"
 
 #include <algorithm>
 #include <deque>
@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-namespace faultline::controller {
+namespace faultline::client {
 namespace {
 
 class Planner {
@@ -247,4 +247,4 @@ Result<Assignment> plan_drain(ClusterLayout layout, const std::set<std::int32_t>
   return planner.changes();
 }
 
-}  // namespace faultline::controller
+}  // namespace faultline::client
