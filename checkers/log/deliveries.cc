@@ -5,7 +5,8 @@
 // offset, but no poll of the group returned it. This happens when a member commits first and dies
 // before finishing its work, or when a member jumps to the end of the log. It has also lost a
 // record that was deleted before a poll returned it: retention excuses the log, but not the group.
-// A record is redelivered if two polls of the group returned it at the same offset.
+// A record is redelivered if two polls of the group returned it at the same offset. Neither holds
+// of a record over which an operator has moved the group's offset.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -13,6 +14,7 @@
 
 #include "checkers/log/expiry.h"
 #include "checkers/log/log_rules.h"
+#include "checkers/log/operator_resets.h"
 
 namespace faultline::checkers {
 
@@ -50,7 +52,11 @@ class Deliveries {
         if (first.operation == no_row) {
           first = {i, history_.records[r].offset};
         } else if (at_most_once && first.offset == history_.records[r].offset) {
-          report_redelivered(history_.records[r], first.operation, i);
+          if (by_operator_.rewinds(history_.records[r], history_.operations[first.operation],
+                                   operation))
+            first.operation = i;
+          else
+            report_redelivered(history_.records[r], first.operation, i);
         }
       }
     }
@@ -172,6 +178,8 @@ class Deliveries {
   void count(const LogRecord& record, std::uint32_t row, std::string_view fate, Loss& loss) const {
     const std::vector<Sight>& commits = commits_[record.partition.value()];
     if (commits.empty() || record.offset >= commits.back().offset) return;
+    if (first_[row].operation == no_row && by_operator_.skips(record.partition, record.offset))
+      return;
     ++loss.records;
     if (first_[row].operation != no_row) return;
     ++loss.lost;
@@ -211,6 +219,7 @@ class Deliveries {
   const LogCheck& check_;
   const LogHistory& history_;
   const std::string& group_;
+  const OperatorResets by_operator_{check_, group_};
   std::vector<const ExplainedReset*> resets_;
   std::vector<Sight> first_;                 // The group's first poll that returned each value.
   std::vector<std::vector<Sight>> commits_;  // The group's commits for each partition, in order.

@@ -4,13 +4,15 @@
 // A transaction that polls on behalf of a group either processes the polled records and commits
 // them as processed, or does neither. An indefinite transaction may have done either, unless later
 // reads reveal its outcome. A record can count as left out only if it is between the group's first
-// polled record and its last committed record.
+// polled record and its last committed record. An operator may move the group's offset over a
+// record in either direction.
 #include <algorithm>
 #include <map>
 #include <tuple>
 
 #include "checkers/log/expiry.h"
 #include "checkers/log/log_rules.h"
+#include "checkers/log/operator_resets.h"
 
 namespace faultline::checkers {
 
@@ -100,7 +102,9 @@ class Processing {
         continue;
       }
 
-      if (by.once == no_row) {
+      if (by.once == no_row ||
+          (by.twice == no_row &&
+           by_operator_.rewinds(history_.records[r], history_.operations[by.once], operation))) {
         by.once = index;
       } else if (by.once != index && by.twice == no_row) {
         by.twice = index;
@@ -141,7 +145,9 @@ class Processing {
       return reset.skips(PartitionIndex(partition), offset.offset) &&
              reset.group == history_.groups[group_];
     };
-    if (std::ranges::any_of(resets_, skips_it)) return;
+    if (std::ranges::any_of(resets_, skips_it) ||
+        by_operator_.skips(PartitionIndex(partition), offset.offset))
+      return;
 
     check_.found.add(anomaly::never_processed, [&] {
       return Finding{.subject = history_.subject(partition),
@@ -160,6 +166,7 @@ class Processing {
   const std::uint32_t group_;
   const OffsetExpiry expiry_{check_};
   const std::vector<ExplainedReset> resets_ = explained_resets(check_);
+  const OperatorResets by_operator_{check_, history_.groups[group_]};
   std::map<PartitionIndex, std::vector<const LogOperation*>> found_nothing_;  // The fetches.
   std::vector<By> by_;  // The transactions that processed each value row.
 };
