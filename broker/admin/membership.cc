@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/client/admin/layout.h"
 #include "broker/client/admin/visibility.h"
 
 namespace faultline::admin {
@@ -84,17 +85,7 @@ ClientResult<Holdings> holdings_of(const Administration& cluster, std::int32_t b
 }
 
 ClientResult<client::ClusterLayout> describe_layout(const Administration& cluster) {
-  client::ClusterLayout layout;
-  for (const auto& [id, broker] : TRY(cluster.admin.describe_cluster(cluster.deadline())).brokers) {
-    layout.racks[id] = broker.rack.value_or("");
-    if (!broker.is_fenced) layout.serving.insert(id);
-  }
-  for (const auto& [name, topic] :
-       TRY(client::list_all_topics(cluster.admin.cluster(), cluster.deadline()))) {
-    for (const auto& [index, partition] : topic.partitions)
-      layout.partitions[{name, index}] = partition.replicas;
-  }
-  return layout;
+  return client::describe_layout(cluster.admin, cluster.deadline());
 }
 
 }  // namespace faultline::admin

@@ -67,7 +67,13 @@ std::optional<Miss> miss_of_node(const Topology& topology, FaultKind kind,
                             "' applies to programs only: set node = \"clients\""};
   const bool suits_program =
       is_program && (kind == FaultKind::stop || kind == FaultKind::wipe || is_late);
-  if (is_among(topology.clients, affected.front()) && !hits_clients(kind) && !suits_program) {
+  const NodeSet* const members = find_set(topology, std::string(all_members));
+  if (kind == FaultKind::stop && is_client(affected.front()) && !is_program) {
+    const auto is_member = [&](const std::string& name) { return is_among(members->nodes, name); };
+    if (members == nullptr || !std::ranges::all_of(affected, is_member))
+      return Miss{"node",
+                  "of the clients, 'stop' applies only to the members of groups: use 'kill'"};
+  } else if (is_client(affected.front()) && !hits_clients(kind) && !suits_program) {
     return Miss{
         "node",
         "'" + std::string(info_of(kind).name) +

@@ -86,6 +86,9 @@ inline constexpr std::string_view subject = "subject";
 /// The role of the node that has reached one of Topology::probes last.
 inline constexpr std::string_view actor_of = "actor of ";
 
+/// The word of the set of clients that leave their groups in good order under the fault `stop`.
+inline constexpr std::string_view all_members = "members";
+
 /// The target word for a random subset of the servers, which the seed picks.
 inline constexpr std::string_view some_servers = "some servers";
 

@@ -142,6 +142,8 @@ void StepRunner::begin(const ScenarioStep& step, const planned::Operation& opera
   const std::size_t index = progress_.size() - 1;
   progress_[index].timeout = stated_timeout(step);
   tell(step.kind, item_path("step", index) + ": " + step_text(step));
+  if (operation.kind->add_to_run != nullptr)
+    operation.kind->add_to_run(sampled_.scenario, operation.arguments);
   performer_->begin(*operation.kind, operation.arguments, [this, index, step](StepOutcome outcome) {
     if (progress_[index].end) return;
     if (outcome.kind == StepOutcome::Kind::done) {

@@ -168,6 +168,8 @@ std::string KafkaDeployment::server_with_id(std::int32_t id) const {
 void KafkaDeployment::before_end(const std::string& node) { clients_->before_end(node); }
 
 void KafkaDeployment::on_fault(const FaultSpec& fault, const std::string& node) {
+  if (fault.kind == FaultKind::stop && clients_->stop_member(node, fault.restart_after->low))
+    return;
   servers_->on_fault(fault, node);
   // An operator creates the topics again that a sole broker has lost. The deployment of our own
   // broker does that itself, because it has more faults that replace a disk.

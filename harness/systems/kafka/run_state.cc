@@ -36,7 +36,11 @@ RunState::RunState(Run& of_run)
       seed(run.seed),
       world(run.world),
       disks_keep_written(!may_lose_unsynced(scenario)),
-      seen_inside(scenario.tolerate, findings_spelled_out) {}
+      seen_inside(scenario.tolerate, findings_spelled_out) {
+  if (spec.cluster.first_brokers == 0) return;
+  const std::vector<std::string> brokers = broker_names(scenario);
+  absent_brokers.insert(brokers.begin() + spec.cluster.first_brokers, brokers.end());
+}
 
 Duration RunState::within_workload(Duration pause) const { return within_run(run, pause); }
 

@@ -127,6 +127,8 @@ struct RunState : WorkloadState, Deletions {
   /// When an admin last asked for a server to become a voter, by server id. The server may become a
   /// voter for as long as the request may be in flight.
   std::map<std::int32_t, Time> asked_to_vote;
+  /// The brokers that wait for add_broker. Their processes exit as soon as they start.
+  std::set<std::string> absent_brokers;
   /// The kinds of state that a simulated broker has reported as expired.
   struct {
     bool offsets = false;

@@ -37,8 +37,10 @@ void BrokerHost::set_node(sim::NodeId node) {
   watched_.added(*this);
 }
 
+bool BrokerHost::is_absent() const { return state_.absent_brokers.contains(name()); }
+
 void BrokerHost::run(Env& env) {
-  if (held_) return;
+  if (held_ || is_absent()) return;
 
   Event stop;
   struct Leave {

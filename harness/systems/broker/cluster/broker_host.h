@@ -45,6 +45,8 @@ class BrokerHost {
   /// connections.
   void hold() { held_ = true; }
   void release() { held_ = false; }
+  /// Returns whether the broker waits for add_broker, in the same way.
+  bool is_absent() const;
 
   /// Makes the second data directory fail for the duration `lasts`, or until heal(). The operator
   /// then restarts the broker, with an empty replacement disk if `is_lost`.

@@ -49,7 +49,8 @@ void SimulatedBrokers::check() {
 }
 
 bool SimulatedBrokers::are_ready() const {
-  return std::ranges::all_of(hosts_, &BrokerHost::serves);
+  return std::ranges::all_of(hosts_,
+                             [](const auto& host) { return host->serves() || host->is_absent(); });
 }
 
 std::uint64_t SimulatedBrokers::starts() const {

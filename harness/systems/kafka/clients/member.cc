@@ -96,7 +96,8 @@ Member::Member(Env& env, WorkloadState& state, const Members& spec, const Client
 }
 
 bool Member::is_done() const {
-  return cancelled_ || (state_.stopping && state_.groups.required.at(spec_.name).empty());
+  return cancelled_ || state_.is_closing(life_.node) ||
+         (state_.stopping && state_.groups.required.at(spec_.name).empty());
 }
 
 void Member::run(const Work& work) {
@@ -222,13 +223,16 @@ Time Member::deadline() const {
   return after(env_.clock.now(), longest);
 }
 
+Time Member::sample_end_of(const Range<Duration>& time) {
+  return after(env_.clock.now(), state_.within_workload(pauses_.between(time.low, time.high)));
+}
+
 void Member::rest(const Range<Duration>& time) {
-  const Duration wait = state_.within_workload(pauses_.between(time.low, time.high));
-  if (!sleep_until(after(env_.clock.now(), wait))) cancelled_ = true;
+  if (!state_.rest_until(life_.node, sample_end_of(time))) cancelled_ = true;
 }
 
 void Member::spend(const Range<Duration>& time) {
-  if (!state_.stopping) rest(time);
+  if (!state_.stopping && !sleep_until(sample_end_of(time))) cancelled_ = true;
 }
 
 bool Member::can_pay() const {
@@ -280,7 +284,7 @@ client::ClientResult<client::Positions> Member::find_positions(
     // if a group has lost its offsets, and to a partition that was added while the group ran.
     const bool resets = !offsets.contains(partition) &&
                         (state_.groups.has_committed(spec_.name, partition) ||
-                         state_.topics[partition.topic].added_at(partition.partition).has_value());
+                         partition.partition >= state_.topics[partition.topic].first_partitions);
     const bool jumps = resets && reset_of(state_.scenario, spec_) == StartAt::latest;
     positions[partition] =
         jumps ? client::Position::latest() : client::Position::offset(offsets[partition]);

@@ -53,7 +53,8 @@ class Member {
   Member(Env& env, WorkloadState& state, const Members& spec, const ClientTimes& times,
          MemberLife& life);
 
-  /// Returns when the group has committed everything that is required.
+  /// Returns when the group has committed everything that is required, or the member has been asked
+  /// to exit.
   void run(const Work& work);
 
   /// Joins the group, calls `inside`, and leaves. Returns: whether the coordinator knows that.
@@ -75,9 +76,10 @@ class Member {
   RandomStream stream(std::string_view name) const { return source_.stream(name); }
   /// Returns the deadline for a call to a coordinator that begins now.
   Time deadline() const;
-  /// Suspends for a duration within `time`.
+  /// Suspends for a duration within `time`, or until the member is asked to exit.
   void rest(const Range<Duration>& time);
-  /// Like rest(), but does not wait after the workload, when the group has to catch up.
+  /// Suspends for work, which a request to exit does not shorten. It does not wait after the
+  /// workload, when the group has to catch up.
   void spend(const Range<Duration>& time);
   /// Returns whether committing the current positions would reach an offset that the group is
   /// required to commit.
@@ -94,6 +96,7 @@ class Member {
 
  private:
   bool is_done() const;
+  Time sample_end_of(const Range<Duration>& time);
   client::ConsumerConfig consumer_config() const;
   client::GroupConfig sample_config();
   client::ClientResult<> keep_membership(const Work& work, const std::function<void()>& inside);

@@ -146,7 +146,8 @@ ProducerClient::Target ProducerClient::sample_target(const TopicPartition& parti
   }
   const std::optional<Duration> added =
       state_.topics[partition.topic].added_at(partition.partition);
-  const bool exists = state_.since_begin() - Time{} >= added.value_or(Duration::min());
+  const bool exists = state_.since_begin() - Time{} >= added.value_or(Duration::min()) &&
+                      !state_.topics.is_missing(partition);
   return {.partition = {partition.topic, exists ? partition.partition : 0}};
 }
 

@@ -71,12 +71,14 @@ std::vector<checkers::LogRecord> WorkloadState::positions_in(const TopicPartitio
   return records;
 }
 
+// A step may recreate a topic while a record is on its way.
 void WorkloadState::note_sent(checkers::PartitionIndex partition, std::int64_t number) {
-  if (remade.any()) sent_to_[number] = {.partition = partition};
+  if (remade.any() || !scenario.steps.empty()) sent_to_[number] = {.partition = partition};
 }
 
 void WorkloadState::note_settled(std::int64_t number) {
-  if (remade.any()) sent_to_.at(number).is_settled = true;
+  if (const auto sent = sent_to_.find(number); sent != sent_to_.end())
+    sent->second.is_settled = true;
 }
 
 void WorkloadState::note_entry(checkers::PartitionIndex partition, std::int64_t offset) {
@@ -88,12 +90,23 @@ void WorkloadState::note_entry(checkers::PartitionIndex partition, std::int64_t 
 // may have reached the recreated topic. In that case, the record also counts as sent to the new
 // topic.
 void WorkloadState::note_read(checkers::PartitionIndex partition, std::int64_t number) {
+  if (!remade.any()) return;
   const auto sent = sent_to_.find(number);
   if (sent == sent_to_.end() || sent->second.is_settled || sent->second.partition == partition)
     return;
   if (!strays_.insert({partition, number}).second) return;
   const std::vector<checkers::LogRecord> records{{partition, checkers::no_offset, number}};
   recorder.invoke_send(new_process(recorder.history().names.sender(number)), now(), records);
+}
+
+bool WorkloadState::is_closing(const std::string& node) const {
+  const auto request = close_requests.find(node);
+  return request != close_requests.end() && request->second.is_set();
+}
+
+Result<> WorkloadState::rest_until(const std::string& node, Time end) {
+  Result<> woken = close_requests[node].wait(end);
+  return woken || woken.error() == Errc::timed_out ? Result<>() : woken;
 }
 
 std::int32_t WorkloadState::new_process(const std::string& client) {

@@ -29,6 +29,7 @@
 #include "harness/systems/kafka/topics/remade_topics.h"
 #include "harness/systems/kafka/topics/topic_table.h"
 #include "harness/systems/kafka/workloads/group_ledger.h"
+#include "runtime/sync.h"
 
 namespace faultline::harness {
 
@@ -146,6 +147,11 @@ class WorkloadState {
   void complete_send(checkers::OperationId send,
                      const client::ClientResult<client::Acknowledgement>& result);
 
+  /// Returns whether the member has been asked to leave its group and exit.
+  bool is_closing(const std::string& node) const;
+  /// Like sleep_until(), but also returns when the member is asked to exit. Errors: cancelled.
+  Result<> rest_until(const std::string& node, Time end);
+
   RandomSource client_source(const std::string& node) const {
     return random_.child("client").child(node);
   }
@@ -166,6 +172,7 @@ class WorkloadState {
   std::map<TopicPartition, std::map<std::int64_t, std::int64_t>> acknowledged;
   /// If this is set, clients finish their current operations and begin no new operations.
   bool stopping = false;
+  std::map<std::string, Event> close_requests;  // By node. See is_closing().
 
  private:
   struct SentTo {

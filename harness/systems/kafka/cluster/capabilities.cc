@@ -31,6 +31,9 @@ std::string Lack::text() const {
     case Capability::credentials:
       return "this needs certificates and users, which the harness sets up only in Faultline's "
              "simulated broker";
+    case Capability::late_start:
+      return "this needs a broker that starts later than the others, which the harness arranges "
+             "only for Faultline's simulated broker";
     case Capability::simulation: break;
   }
   return "this works only in the simulator";
@@ -47,6 +50,7 @@ std::vector<Lack> lacks_of(const Scenario& scenario) {
 
   need(!scenario.bugs.empty(), "bug", known_bugs);
   need(spec.cluster.secure, "cluster.secure", credentials);
+  need(spec.cluster.first_brokers > 0, "cluster.first_brokers", late_start);
   need(has_applications(scenario), "program", simulation);
   need(has_program_brokers(scenario), "cluster.program", simulation);
   need(is_like_kafka(scenario), "like", simulation);

@@ -14,6 +14,7 @@ enum class Capability : std::uint8_t {
   known_bugs,   // The code has Faultline's switches.
   memory,       // The harness can read the servers' memory.
   credentials,  // The harness can give the servers certificates and users.
+  late_start,   // The harness can keep a server from starting with the others.
   simulation,   // The servers are in the simulator, with its disks, addresses and restarts.
 };
 

@@ -212,8 +212,7 @@ bool ProtocolView::knows_all_roles() const {
   if (controller_ < 0 && has_target(Target::Kind::active_controller)) return false;
   return std::ranges::all_of(state_.spec.topics,
                              [this](const Topic& topic) {
-                               for (std::int32_t i = 0;
-                                    i < topic.partitions.high - (topic.grows_at ? 1 : 0); ++i) {
+                               for (std::int32_t i = 0; i < first_partitions_of(topic); ++i) {
                                  if (newest({topic.name, i}) == nullptr) return false;
                                }
                                return true;

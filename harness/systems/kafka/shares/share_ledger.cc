@@ -15,13 +15,7 @@ constexpr std::int64_t unknown_share_start = (std::int64_t{1} << 53) - 1;
 
 }  // namespace
 
-// A group that has lost its state starts at the end again, and so may skip any record. So does one
-// that has no member when its topic is made again.
-ShareLedger::ShareLedger(RunState& state, const ShareGroup& spec)
-    : state_(state),
-      spec_(spec),
-      may_start_anew_(may_lose_share_state(state) ||
-                      any_admin_does(state.scenario, AdminAction::recreate_topic)) {
+ShareLedger::ShareLedger(RunState& state, const ShareGroup& spec) : state_(state), spec_(spec) {
   state.groups.shares[spec.name] = {.max_locks = max_locks_of(state.scenario, spec)};
   checkers::ShareGroupHistory& group = state.recorder.shares().groups.emplace_back();
   group.name = spec.name;
@@ -51,9 +45,11 @@ void ShareLedger::note_partitions() {
     subscription_of(state_.history_partition(partition));
 }
 
+// A group that has lost its state starts at the end again, and so may skip any record. So does one
+// that has no member when its topic is made again.
 void ShareLedger::note_start(checkers::PartitionIndex partition, std::int64_t offset) {
   std::int64_t& from = subscription_of(partition).from;
-  if (!may_start_anew_) from = std::min(from, offset);
+  if (!may_lose_share_state(state_) && !state_.remade.any()) from = std::min(from, offset);
 }
 
 void ShareLedger::note_added_partition(const TopicPartition& partition) {

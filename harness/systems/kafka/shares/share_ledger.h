@@ -68,7 +68,6 @@ class ShareLedger {
   // These members never change.
   RunState& state_;
   const ShareGroup& spec_;
-  const bool may_start_anew_;
   // These members change, and exist only in memory.
   std::map<checkers::PartitionIndex, std::size_t> subscriptions_;  // Their places in the history.
   Phase phase_ = Phase::working;

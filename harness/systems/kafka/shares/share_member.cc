@@ -60,7 +60,7 @@ class ShareMemberLoad {
   Result<> run() {
     std::uint64_t joins = 0;
     while (steps_ && steps_->await_join()) TRY(stay(name_ + "." + std::to_string(joins++)));
-    for (; !is_drained(); ++joins) {
+    for (; !is_done(); ++joins) {
       if (!ledger_.must_be_empty()) TRY(stay(name_ + "." + std::to_string(joins)));
       TRY(rest(spec_.away));
     }
@@ -73,15 +73,17 @@ class ShareMemberLoad {
     Time until;
   };
 
-  bool is_drained() const { return ledger_.phase() == ShareLedger::Phase::drained; }
+  bool is_done() const {
+    return ledger_.phase() == ShareLedger::Phase::drained || state_.is_closing(node_);
+  }
   Time within(Duration time) const { return after(env_.clock.now(), time); }
 
   // A long pause ends with the workload, because the drain would take it for a stuck group.
   Result<> rest(const Range<Duration>& time) {
     const Time end = within(state_.stopping ? 5ms : random_.between(time.low, time.high));
     do {
-      TRY(sleep_until(std::min(end, within(1s))));
-    } while (!state_.stopping && env_.clock.now() < end);
+      TRY(state_.rest_until(node_, std::min(end, within(1s))));
+    } while (!state_.stopping && !state_.is_closing(node_) && env_.clock.now() < end);
     return {};
   }
 
@@ -121,7 +123,7 @@ class ShareMemberLoad {
     const Time leave_at =
         spec_.stay ? within(random_.between(spec_.stay->low, spec_.stay->high)) : no_deadline;
     const auto stays = [&] {
-      if (is_drained() || ledger_.must_be_empty()) return false;
+      if (is_done() || ledger_.must_be_empty()) return false;
       return state_.stopping || env_.clock.now() < leave_at;
     };
 

@@ -7,6 +7,7 @@
 #include "harness/programs/presets.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/scripts/files.h"
+#include "harness/systems/kafka/spec/actions.h"
 #include "harness/systems/kafka/spec/group_checks.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/setting_checks.h"

@@ -3,6 +3,7 @@
 #include <array>
 #include <utility>
 
+#include "harness/systems/kafka/spec/actions.h"
 #include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::harness {
@@ -72,7 +73,7 @@ static EnumNames<Assignor> names_of(Assignor) {
   return names;
 }
 
-static EnumNames<StartAt> names_of(StartAt) {
+EnumNames<StartAt> names_of(StartAt) {
   using enum StartAt;
   static constexpr auto names = std::to_array<std::pair<StartAt, std::string_view>>(
       {{earliest, "earliest"}, {latest, "latest"}});
@@ -83,18 +84,6 @@ EnumNames<Isolation> names_of(Isolation) {
   using enum Isolation;
   static constexpr auto names = std::to_array<std::pair<Isolation, std::string_view>>(
       {{read_uncommitted, "read_uncommitted"}, {read_committed, "read_committed"}});
-  return names;
-}
-
-EnumNames<ActionKind> names_of(ActionKind) {
-  using enum ActionKind;
-  static constexpr auto names = std::to_array<std::pair<ActionKind, std::string_view>>(
-      {{reassign, "reassign"},
-       {preferred_leader, "preferred_leader"},
-       {unclean_leader, "unclean_leader"},
-       {alter_config, "alter_config"},
-       {delete_records, "delete_records"},
-       {recreate_topic, "recreate_topic"}});
   return names;
 }
 
@@ -153,6 +142,7 @@ static Node node_of(const Knob& knob) {
 
 static void describe(Fields& fields, Cluster& cluster) {
   fields.add("brokers", cluster.brokers, {.min = 0, .max = 100, .fixed = true});
+  fields.add("first_brokers", cluster.first_brokers, {.max = 100});
   // Dedicated controllers are servers, which the shrinker removes one by one.
   fields.add("voters", cluster.voters, {.max = 9, .fixed = cluster.dedicated_controllers.high});
   fields.add("dedicated_controllers", cluster.dedicated_controllers);
@@ -171,6 +161,7 @@ static void describe(Fields& fields, Topic& topic) {
   fields.alias("replication_factor", "replication");
   fields.add("config", topic.config);
   fields.add("grows_at", topic.grows_at);
+  fields.add("first_partitions", topic.first_partitions, {.max = 1000});
 }
 
 static void describe(Fields& fields, Producer& producer) {
@@ -224,16 +215,6 @@ static void describe(Fields& fields, Admin& admin) {
   fields.add("actions", admin.actions);
   fields.add("scripts", admin.scripts, fixed);
   fields.add("once", admin.once, fixed);
-}
-
-static void describe(Fields& fields, TimedAction& action) {
-  fields.add("name", action.name, fixed);
-  fields.add("at", action.at);
-  fields.add("do", action.kind, required);
-  fields.add("partition", action.partition, fixed);
-  fields.add("topic", action.topic, fixed);
-  fields.add("replicas", action.replicas, {.max = 100, .fixed = true});
-  fields.add("config", action.config, fixed);
 }
 
 static void describe_members(Fields& fields, Members& members) {

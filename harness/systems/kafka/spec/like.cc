@@ -130,7 +130,9 @@ Duration added_timeouts(const Scenario& scenario) {
   // A member learns of a new partition only when its metadata are due.
   Duration discovery{};
   for (const Members* members : groups_of(scenario)) {
-    if (std::ranges::any_of(spec.topics, [](const Topic& one) { return one.grows_at.has_value(); }))
+    if (std::ranges::any_of(spec.topics, [](const Topic& one) {
+          return first_partitions_of(one) < one.partitions.high;
+        }))
       discovery =
           std::max(discovery, members->metadata_max_age.value_or(java_clients.metadata_age));
   }

@@ -264,71 +264,6 @@ void check_metadata_version(const Scenario& scenario, Problems& problems) {
           "a share_group");
 }
 
-void check_reassignment(const Scenario& scenario, const std::string& path,
-                        const TimedAction& action, const Topic& topic, Problems& problems) {
-  const KafkaSpec& spec = spec_of(scenario);
-  const std::set<std::int64_t> distinct(action.replicas.begin(), action.replicas.end());
-  if (action.replicas.empty() || distinct.size() < action.replicas.size())
-    return problems.add(path + ".replicas", "expected the ids of brokers, each once, as in [1, 2]");
-  if (*distinct.rbegin() >= spec.cluster.brokers.low)
-    problems.add(path + ".replicas",
-                 fmt::format("there is no broker {}: cluster.brokers is {}, and the first is 0",
-                             *distinct.rbegin(), spec.cluster.brokers.low));
-  if (std::ssize(distinct) < replication_of(scenario, topic) && spec.spare_last_copy)
-    problems.add(path + ".replicas",
-                 "disk.spare_last_copy counts on the replicas that a topic has");
-}
-
-void check_new_settings(const Scenario& scenario, const std::string& path,
-                        const TimedAction& action, Problems& problems) {
-  if (action.config.empty()) problems.add(path + ".config", "expected at least one setting");
-  if (spec_of(scenario).liveness.core != CoreKind::all)
-    problems.add(path, "settings that change work only with liveness.core = \"all\"");
-  for (const auto& [key, value] : action.config) {
-    const std::string at = path + ".config." + quote_key(key);
-    if (!action.topic.empty()) {
-      check_topic_setting(scenario, at, key, value.text, problems);
-    } else if (check_server_setting(scenario, at, key, value.text, problems)) {
-      if (!has_program_brokers(scenario) && !class_of_broker_key(key)->is_dynamic)
-        problems.add(at, "a running broker cannot change this: see cluster.first_config");
-    }
-  }
-}
-
-void check_action(const Scenario& scenario, const std::string& path, const TimedAction& action,
-                  Problems& problems) {
-  using enum ActionKind;
-  const bool takes_topic = action.kind == alter_config || action.kind == recreate_topic;
-  const auto refuse = [&](const char* key, bool is_misplaced) {
-    if (is_misplaced)
-      problems.add(path + "." + key,
-                   fmt::format("'{}' does not take this key", name_of(action.kind)));
-  };
-  refuse("topic", !takes_topic && !action.topic.empty());
-  refuse("partition", takes_topic && !action.partition.empty());
-  refuse("replicas", action.kind != reassign && !action.replicas.empty());
-  refuse("config", action.kind != alter_config && !action.config.empty());
-  if (problems.was_read("duration") && action.at >= scenario.duration)
-    problems.add(path + ".at", "the workload is over by then");
-  if (action.kind == alter_config) check_new_settings(scenario, path, action, problems);
-  if (action.kind == alter_config && action.topic.empty()) return;
-
-  const std::string& target = takes_topic ? action.topic : action.partition;
-  std::vector<std::string> known;
-  for (const Topic& topic : spec_of(scenario).topics) {
-    for (std::int64_t i = 0; i < (takes_topic ? 1 : topic.partitions.low); ++i) {
-      known.push_back(takes_topic ? topic.name : fmt::format("{}-{}", topic.name, i));
-      if (known.back() != target) continue;
-      if (action.kind == reassign) check_reassignment(scenario, path, action, topic, problems);
-      return;
-    }
-  }
-  const char* key = takes_topic ? "topic" : "partition";
-  problems.add(path + "." + key, target.empty()
-                                     ? fmt::format("'{}' needs a {}", name_of(action.kind), key)
-                                     : unknown_word(key, target, {known.begin(), known.end()}));
-}
-
 }  // namespace
 
 void check_settings(const KafkaSystem& system, const Scenario& scenario, bool shape_is_known,
@@ -374,15 +309,19 @@ void check_settings(const KafkaSystem& system, const Scenario& scenario, bool sh
   }
 }
 
-void check_actions(const Scenario& scenario, Problems& problems) {
-  const std::vector<TimedAction>& actions = spec_of(scenario).actions;
-  for (std::size_t i = 0; i < actions.size(); ++i) {
-    const std::string path = item_path("action", i);
-    const std::string& name = actions[i].name;
-    if (!name.empty() && (std::ranges::count(actions, name, &TimedAction::name) > 1 ||
-                          scenario.system->catalog().find_probe(name) != nullptr))
-      problems.add(path + ".name", "another action or a probe has this name");
-    if (problems.was_read(path)) check_action(scenario, path, actions[i], problems);
+void check_new_settings(const Scenario& scenario, const std::string& path,
+                        const TimedAction& action, Problems& problems) {
+  if (action.config.empty()) problems.add(path + ".config", "expected at least one setting");
+  if (spec_of(scenario).liveness.core != CoreKind::all)
+    problems.add(path, "settings that change work only with liveness.core = \"all\"");
+  for (const auto& [key, value] : action.config) {
+    const std::string at = path + ".config." + quote_key(key);
+    if (!action.topic.empty()) {
+      check_topic_setting(scenario, at, key, value.text, problems);
+    } else if (check_server_setting(scenario, at, key, value.text, problems)) {
+      if (!has_program_brokers(scenario) && !class_of_broker_key(key)->is_dynamic)
+        problems.add(at, "a running broker cannot change this: see cluster.first_config");
+    }
   }
 }
 

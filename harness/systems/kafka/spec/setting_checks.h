@@ -11,7 +11,8 @@ namespace faultline::harness {
 void check_settings(const KafkaSystem& system, const Scenario& scenario, bool shape_is_known,
                     Problems& problems);
 
-/// Validates the [[action]] tables. Requires: the topics and the cluster's shape were read.
-void check_actions(const Scenario& scenario, Problems& problems);
+/// Validates the `config` of the alter_config action at `path`.
+void check_new_settings(const Scenario& scenario, const std::string& path,
+                        const TimedAction& action, Problems& problems);
 
 }  // namespace faultline::harness

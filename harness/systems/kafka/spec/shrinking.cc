@@ -91,6 +91,8 @@ Scenario without_clients(Scenario scenario, const std::vector<bool>& out) {
   std::erase_if(spec_of(scenario).programs,
                 [](const Program& program) { return program.count == 0; });
 
+  for (TimedAction& action : spec_of(scenario).actions)
+    action.client = numbers.name_now(action.client);
   numbers.rename_nodes(scenario);
   return scenario;
 }
@@ -106,6 +108,7 @@ Scenario without_partitions(Scenario scenario, const std::vector<bool>& out) {
   for (Topic& topic : spec_of(scenario).topics) {
     topic.partitions.low = topic.partitions.high =
         numbers.staying(topic.name, topic.partitions.low);
+    topic.first_partitions = std::min(topic.first_partitions, topic.partitions.low - 1);
   }
   std::erase_if(spec_of(scenario).topics,
                 [](const Topic& topic) { return topic.partitions.low == 0; });
@@ -151,6 +154,8 @@ Scenario without_servers(Scenario scenario, const std::vector<bool>& out) {
   if (brokers == 0 || (controllers_before > 0 && controllers == 0)) return scenario;
 
   cluster.brokers = {brokers, brokers};
+  cluster.first_brokers = std::count(out.begin(), out.begin() + cluster.first_brokers, false);
+  if (cluster.first_brokers == brokers) cluster.first_brokers = 0;
   if (controllers != controllers_before) cluster.voters = {controllers, controllers};
   if (controllers_before == 0 && cluster.voters.low > brokers) cluster.voters = cluster.brokers;
   for (Topic& topic : spec_of(scenario).topics)
@@ -162,6 +167,10 @@ Scenario without_servers(Scenario scenario, const std::vector<bool>& out) {
       if (!numbers.is_removed(name)) left.push_back(server_id(name));
     }
     action.replicas = std::move(left);
+    if (!action.broker) continue;
+    // An action without its broker is invalid, so the shrinker has to remove the action first.
+    const std::string name = numbers.name_now("broker-" + std::to_string(*action.broker));
+    action.broker = numbers.is_removed(name) ? brokers : server_id(name);
   }
   numbers.rename_nodes(scenario);
   return scenario;

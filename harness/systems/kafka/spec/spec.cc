@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "base/text.h"
-#include "harness/faults/words.h"
 
 namespace faultline::harness {
 namespace {
@@ -18,10 +17,14 @@ std::vector<std::string> numbered(const std::string& name, std::int64_t count,
   return names;
 }
 
+std::int64_t brokers_at_start(const Cluster& cluster) {
+  return cluster.first_brokers > 0 ? cluster.first_brokers : cluster.brokers.high;
+}
+
 std::int64_t voter_count(const Cluster& cluster) {
   if (cluster.voters.high == 0) {
     const std::int64_t most =
-        cluster.dedicated_controllers.high ? usual : std::min(cluster.brokers.high, usual);
+        cluster.dedicated_controllers.high ? usual : std::min(brokers_at_start(cluster), usual);
     return most % 2 == 0 && most > 0 ? most - 1 : most;
   }
   return cluster.dedicated_controllers.high ? cluster.voters.high
@@ -46,7 +49,10 @@ bool any_admin_does(const Scenario& scenario, AdminAction action) {
   const auto lists_it = [&](const Admin& one) {
     return std::ranges::count(one.actions, action) > 0;
   };
-  const auto is_it = [&](const TimedAction& one) { return name_of(one.kind) == name_of(action); };
+  const auto is_it = [&](const TimedAction& one) {
+    const bool moves = action == AdminAction::reassign || action == AdminAction::move_coordinator;
+    return name_of(one.kind) == name_of(action) || (moves && one.kind == ActionKind::drain_broker);
+  };
   return std::ranges::any_of(spec_of(scenario).admins, lists_it) ||
          std::ranges::any_of(spec_of(scenario).actions, is_it);
 }
@@ -74,21 +80,6 @@ TopicPartition partition_of(const TimedAction& action) {
           integer_value<std::int32_t>(action.partition.substr(dash + 1)).value_or(0)};
 }
 
-std::string action_text(const TimedAction& action) {
-  std::vector<std::string> items;
-  for (const std::int64_t id : action.replicas) items.push_back("broker-" + std::to_string(id));
-  for (const auto& [key, value] : action.config) items.push_back(key + "=" + value.text);
-  switch (action.kind) {
-    case ActionKind::reassign: return "began to move " + action.partition + " to " + listed(items);
-    case ActionKind::preferred_leader: return "elected the preferred leader of " + action.partition;
-    case ActionKind::unclean_leader: return "forced an unclean election for " + action.partition;
-    case ActionKind::delete_records: return "deleted the records of " + action.partition;
-    case ActionKind::recreate_topic: return "deleted " + action.topic + " and created it again";
-    case ActionKind::alter_config: break;
-  }
-  return "set " + listed(items) + " for " + (action.topic.empty() ? "all brokers" : action.topic);
-}
-
 std::vector<std::string> broker_names(const Scenario& scenario) {
   return numbered("broker", spec_of(scenario).cluster.brokers.high);
 }
@@ -114,9 +105,14 @@ std::string rack_of(const Scenario& scenario, const std::string& server) {
   return racks == 0 ? "" : "rack-" + std::to_string(id % first_controller_id % racks);
 }
 
+std::int64_t first_partitions_of(const Topic& topic) {
+  if (topic.first_partitions > 0) return topic.first_partitions;
+  return topic.partitions.high - (topic.grows_at ? 1 : 0);
+}
+
 std::int64_t replication_of(const Scenario& scenario, const Topic& topic) {
   return std::min(topic.replication == 0 ? usual : topic.replication,
-                  spec_of(scenario).cluster.brokers.high);
+                  brokers_at_start(spec_of(scenario).cluster));
 }
 
 std::vector<std::string> client_names(const Scenario& scenario) {

@@ -27,6 +27,8 @@ enum class Like : std::uint8_t { faultline, kafka_3, kafka_4 };
 
 struct Cluster {
   Range<std::int64_t> brokers{1, 1};
+  /// Unless it is 0, only this many brokers run from the start, and add_broker starts the others.
+  std::int64_t first_brokers = 0;
   /// The size of the quorum. With 0, it follows the number of brokers, but is odd and at most
   /// three.
   Range<std::int64_t> voters{0, 0};
@@ -50,6 +52,8 @@ struct Topic {
   ConfigMap config;
   /// If set, the topic gets its last partition only at this time of the workload.
   std::optional<Duration> grows_at{};
+  /// Unless it is 0, the topic is created with this many, and add_partitions adds the others.
+  std::int64_t first_partitions = 0;
 
   bool operator==(const Topic&) const = default;
 };
@@ -152,6 +156,7 @@ struct Admin {
   bool operator==(const Admin&) const = default;
 };
 
+/// actions.cc has the name, the keys and the meaning of each.
 enum class ActionKind : std::uint8_t {
   reassign,
   preferred_leader,
@@ -159,18 +164,34 @@ enum class ActionKind : std::uint8_t {
   alter_config,
   delete_records,  // Deletes all records that the partition has by then.
   recreate_topic,
+  reset_offsets,
+  cancel_reassignment,
+  add_broker,
+  drain_broker,
+  add_partitions,
+  set_quota,
+  stop_member,
 };
 
-/// One administrative action at a stated time.
+/// One administrative action, at a stated time or as a step.
 struct TimedAction {
   std::string name;  // A fault's `when` can wait for it. It may be empty.
   Duration at{};
   ActionKind kind = ActionKind::reassign;
   std::string partition;  // Such as "orders-0".
-  /// For alter_config and recreate_topic. Without it, alter_config changes all brokers.
+  /// Without it, alter_config changes all brokers.
   std::string topic;
   std::vector<std::int64_t> replicas;  // The ids of brokers.
   ConfigMap config;
+  std::string group{};
+  // Where reset_offsets puts the group. Exactly one of the two is set.
+  std::optional<StartAt> to{};
+  std::optional<std::int64_t> offset{};
+  std::optional<std::int64_t> broker{};
+  std::optional<std::int64_t> partitions{};  // The new total. If it is unset, the topic gets all.
+  std::string client{};                      // A node, or a table for all of its nodes.
+  std::optional<Duration> restart_after{};   // If it is unset, the healing starts the member.
+  std::optional<Duration> timeout{};         // If it is unset, the end of the workload.
 
   bool operator==(const TimedAction&) const = default;
 };
@@ -262,6 +283,7 @@ EnumNames<Isolation> names_of(Isolation);
 EnumNames<AdminAction> names_of(AdminAction);
 EnumNames<ActionKind> names_of(ActionKind);
 EnumNames<CoreKind> names_of(CoreKind);
+EnumNames<StartAt> names_of(StartAt);
 
 /// Requires: the scenario's system is Kafka.
 inline KafkaSpec& spec_of(Scenario& scenario) { return scenario.spec.as<KafkaSpec>(); }
@@ -315,6 +337,8 @@ std::vector<std::string> voter_names(const Scenario& scenario);
 /// Returns a name such as "rack-0", or an empty string if there are no racks. Brokers and dedicated
 /// controllers are each spread over all racks.
 std::string rack_of(const Scenario& scenario, const std::string& server);
+/// Returns with how many partitions the topic is created.
+std::int64_t first_partitions_of(const Topic& topic);
 /// How many replicas the partitions of a topic have.
 std::int64_t replication_of(const Scenario& scenario, const Topic& topic);
 std::vector<std::string> client_names(const Scenario& scenario);

@@ -106,6 +106,8 @@ class StatedTopic {
         !std::ranges::all_of(values("cleanup.policy", "log.cleanup.policy", "delete"),
                              [](std::string_view policy) { return policy == "compact"; });
     return {.partitions = own_ == nullptr ? 0 : static_cast<std::int32_t>(own_->partitions.high),
+            .first_partitions =
+                own_ == nullptr ? 0 : static_cast<std::int32_t>(first_partitions_of(*own_)),
             .grows_at = own_ == nullptr ? std::nullopt : own_->grows_at,
             .syncs = syncs(),
             .min_insync_replicas = min_insync_replicas(),

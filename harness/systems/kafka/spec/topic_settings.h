@@ -48,6 +48,7 @@ bool compacts(const Scenario& scenario, std::string_view topic);
 /// setting give it. A risk or a feature is true if any value has it.
 struct ResolvedTopic {
   std::int32_t partitions = 0;  // In the end. It is 0 for a topic that the scenario does not state.
+  std::int32_t first_partitions = 0;
   std::optional<Duration> grows_at;
   bool syncs = false;
   std::int32_t min_insync_replicas = 1;

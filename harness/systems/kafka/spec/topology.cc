@@ -7,6 +7,7 @@
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/cluster/protocol_view.h"
 #include "harness/systems/kafka/shares/share_load.h"
+#include "harness/systems/kafka/spec/actions.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/system.h"
 
@@ -111,6 +112,9 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
     for (std::int64_t i = 0; i < group->count; ++i)
       members.nodes.push_back(group->name + "-" + std::to_string(i));
   }
+
+  if (NodeNames members = member_names(scenario); !members.empty())
+    topology.sets.push_back({std::string(all_members), std::move(members)});
 
   for (const std::string& server : topology.servers) {
     const std::string rack = rack_of(scenario, server);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/steps/performer.h"
+#include "harness/systems/kafka/spec/actions.h"
 #include "harness/systems/kafka/steps/client_step.h"
 #include "harness/systems/kafka/system.h"
 
@@ -16,6 +17,7 @@ std::vector<const StepKind*> KafkaSystem::step_kinds() const {
       client_step_kinds(),
 
       // The actions of an operator.
+      action_step_kinds(),
   };
 
   std::vector<const StepKind*> kinds;

@@ -30,12 +30,17 @@ void StepInbox::close() {
   wake();
 }
 
+void StepInbox::set_withheld(bool is_withheld) {
+  is_withheld_ = is_withheld;
+  wake();
+}
+
 // A step that has timed out while it waited has failed, so it must not be performed.
 PostedStep* StepInbox::take() {
   const auto has_ended = [](const PostedStep* posted) { return posted->has_ended(); };
   std::erase_if(taken_, has_ended);
   std::erase_if(waiting_, has_ended);
-  if (waiting_.empty()) return nullptr;
+  if (waiting_.empty() || is_withheld_) return nullptr;
   taken_.push_back(waiting_.front());
   waiting_.pop_front();
   return taken_.back();
@@ -43,7 +48,7 @@ PostedStep* StepInbox::take() {
 
 PostedStep* StepInbox::await() {
   PostedStep* next = take();
-  while (next == nullptr && !is_closed_ && wait(no_deadline)) next = take();
+  while (next == nullptr && !is_closed() && wait(no_deadline)) next = take();
   return next;
 }
 

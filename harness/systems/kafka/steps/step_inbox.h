@@ -54,10 +54,12 @@ class StepInbox {
   void cut_short(const std::string& why);
   /// The workload is over, so no step follows.
   void close();
+  /// While it is set, the client gets no step, as if the inbox were closed. Steps keep waiting.
+  void set_withheld(bool is_withheld);
 
   // --- for the client ---
 
-  bool is_closed() const { return is_closed_; }
+  bool is_closed() const { return is_closed_ || is_withheld_; }
   /// Returns the next step, or nullptr if none waits.
   PostedStep* take();
   /// Suspends until there is a step. Returns: nullptr if the inbox is closed or the fiber
@@ -75,6 +77,7 @@ class StepInbox {
   std::deque<PostedStep*> waiting_;
   std::vector<PostedStep*> taken_;
   bool is_closed_ = false;
+  bool is_withheld_ = false;
   Condition changed_;
 };
 

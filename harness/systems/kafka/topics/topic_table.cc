@@ -30,6 +30,24 @@ void TopicTable::note_made(const std::string& topic, MadeSettings settings) {
   resolved_[topic] = resolve_topic(scenario_, topic, &kept);
 }
 
+void TopicTable::note_grown(const std::string& topic, std::int32_t total) {
+  grown_to_[topic] = std::max(grown_to_[topic], total);
+}
+
+bool TopicTable::is_missing(const TopicPartition& partition) const {
+  const ResolvedTopic& topic = (*this)[partition.topic];
+  if (partition.partition < topic.first_partitions || topic.grows_at) return false;
+  const auto grown = grown_to_.find(partition.topic);
+  return grown == grown_to_.end() || partition.partition >= grown->second;
+}
+
+void TopicTable::resolve_again() {
+  for (auto& [topic, resolved] : resolved_) {
+    const auto made = made_.find(topic);
+    resolved = resolve_topic(scenario_, topic, made == made_.end() ? nullptr : &made->second);
+  }
+}
+
 void TopicTable::reload() {
   resolved_.clear();
   partitions_.clear();

@@ -30,12 +30,19 @@ class TopicTable {
   const Made& made() const { return made_; }
   /// Notes that a client makes the topic with these settings, or changes its settings to these.
   void note_made(const std::string& topic, MadeSettings settings);
+  /// Notes that an operator has seen the topic with this many partitions.
+  void note_grown(const std::string& topic, std::int32_t total);
+  /// Returns whether the partition still waits for add_partitions.
+  bool is_missing(const TopicPartition& partition) const;
+  /// Call this after the scenario has got another action. References stay valid.
+  void resolve_again();
   /// Call this after the scenario's topics have been replaced.
   void reload();
 
  private:
   const Scenario& scenario_;
   Made made_;
+  std::map<std::string, std::int32_t> grown_to_;
   mutable std::map<std::string, ResolvedTopic, std::less<>> resolved_;
   mutable std::map<std::vector<std::string>, std::vector<TopicPartition>> partitions_;
 };

@@ -254,7 +254,7 @@ class AdminLoad {
       replicas.push_back(brokers[next]);
       brokers.erase(brokers.begin() + static_cast<std::ptrdiff_t>(next));
     }
-    return topics_.reassign(partition, replicas);
+    return topics_.reassign({{partition, replicas}});
   }
 
   // Makes one change at a time, as an operator would. If a voter came back with a new disk, its

@@ -127,6 +127,7 @@ class GroupsWorkload final : public Workload {
     std::map<std::string, Commits> commits;
     for (const checkers::LogOperation& commit : history.operations) {
       if (commit.kind != checkers::OperationKind::commit ||
+          history.names.processes.at(commit.process) == operator_name ||
           commit.invoked - Time{} >= state_.run.workload_length())
         continue;
       Commits& of_group = commits[history.groups[history.details_of(commit).group]];

@@ -34,7 +34,7 @@ bool RetryingAdmin::create(const AdminRequest& request, const client::NewTopic& 
 client::NewTopic new_topic(const Scenario& scenario, const Topic& topic) {
   client::NewTopic wanted{
       .name = topic.name,
-      .partitions = static_cast<std::int32_t>(topic.partitions.high - (topic.grows_at ? 1 : 0)),
+      .partitions = static_cast<std::int32_t>(first_partitions_of(topic)),
       .replication_factor = static_cast<std::int16_t>(replication_of(scenario, topic)),
       .configs = {}};
   for (const auto& [key, value] : topic.config) wanted.configs[key] = value.text;

@@ -57,6 +57,50 @@ sim::NodeId ScenarioClients::add_client(const std::string& name, sim::Program pr
   return clients_.emplace_back(state_.run.add_node(name, std::move(program)));
 }
 
+sim::NodeId ScenarioClients::add_member(const std::string& name, sim::Program program) {
+  MemberNode& member = members_[name];
+  return member.id = state_.run.add_node(
+             name, [this, name, &member, program = std::move(program)](Env& env) {
+               for (;;) {
+                 program(env);
+                 if (!state_.is_closing(name)) return;
+                 ++member.exits;
+                 set_closing(name, false);
+                 // The final reads would take a member that is down for one that has caught up.
+                 if (!state_.stopping)
+                   return state_.world.restart(member.id, member.restart.delay(state_.run));
+               }
+             });
+}
+
+bool ScenarioClients::stop_member(const std::string& node, Duration restart_after) {
+  const auto member = members_.find(node);
+  if (member == members_.end() || !state_.world.is_running(member->second.id)) return false;
+  member->second.restart = {state_.run, restart_after};
+  set_closing(node, true);
+  return true;
+}
+
+void ScenarioClients::set_closing(const std::string& node, bool is_closing) {
+  Event& request = state_.close_requests[node];
+  is_closing ? request.set() : request.reset();
+  if (inboxes_.contains(node)) inbox(node).set_withheld(is_closing);
+}
+
+bool ScenarioClients::add_broker(const std::string& broker) {
+  if (state_.absent_brokers.erase(broker) == 0) return false;
+  state_.world.restart(state_.world.node_named(broker), Duration{});
+  return true;
+}
+
+void ScenarioClients::before_growth(const std::string& topic, std::int32_t total) {
+  std::int32_t& asked =
+      asked_partitions_.try_emplace(topic, state_.topics[topic].first_partitions).first->second;
+  for (; asked < total; ++asked) {
+    for (const auto& workload : workloads_) workload->before_new_partition({topic, asked});
+  }
+}
+
 StepInbox* ScenarioClients::add_inbox(const std::string& node) {
   return follows_steps(state_.scenario, node) ? &inboxes_[node] : nullptr;
 }
@@ -90,6 +134,7 @@ void ScenarioClients::start() {
 
 void ScenarioClients::before_end(const std::string& node) {
   for (const auto& workload : workloads_) workload->before_end(node);
+  if (state_.is_closing(node)) set_closing(node, false);
   if (inboxes_.contains(node)) inbox(node).cut_short("the process of " + node + " has ended");
 }
 
@@ -101,6 +146,8 @@ void ScenarioClients::note_end_of_workload() {
 void ScenarioClients::stop() {
   state_.stopping = true;
   stopped_at_ = state_.now();
+  // The final checks are made on the whole cluster.
+  for (const std::string& broker : std::set(state_.absent_brokers)) add_broker(broker);
   for (const auto& workload : workloads_) workload->stop();
   for (auto& [node, inbox] : inboxes_) inbox.close();
 }

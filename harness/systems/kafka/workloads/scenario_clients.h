@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/restart_plan.h"
 #include "harness/systems/kafka/clients/member_life.h"
 #include "harness/systems/kafka/run_state.h"
 #include "harness/systems/kafka/steps/step_inbox.h"
@@ -39,10 +40,22 @@ class ScenarioClients {
       MemberLife& life = lives[node] = {.node = node, .index = i, .sender = new_sender()};
       life.steps = add_inbox(node);
       if (life.steps != nullptr) life.steps->life = &life;
-      add_client(node,
-                 [this, &table, &life, program](Env& env) { program(env, state_, table, life); });
+      clients_.push_back(add_member(
+          node, [this, &table, &life, program](Env& env) { program(env, state_, table, life); }));
     }
   }
+  /// Adds a node whose program ends soon after WorkloadState::is_closing() holds. The final reads
+  /// do not wait for it.
+  sim::NodeId add_member(const std::string& name, sim::Program program);
+  /// Asks the member to leave its group and exit. It starts again `restart_after` its exit.
+  /// Returns: false unless `node` is a member that is running.
+  bool stop_member(const std::string& node, Duration restart_after);
+  /// Returns how often the member has exited because of stop_member().
+  std::uint64_t graceful_exits(const std::string& node) const { return members_.at(node).exits; }
+  /// Starts one of RunState::absent_brokers. Returns: false if it is not among them.
+  bool add_broker(const std::string& broker);
+  /// Tells the workloads of the partitions that a request for `total` may add.
+  void before_growth(const std::string& topic, std::int32_t total);
   /// Returns the inbox for the node's steps, or nullptr if the node works at its own rate.
   StepInbox* add_inbox(const std::string& node);
   /// Requires: add_inbox() has returned one.
@@ -84,6 +97,14 @@ class ScenarioClients {
   bool have_finished() const { return have_finished_; }
 
  private:
+  struct MemberNode {
+    sim::NodeId id = sim::no_node;
+    RestartPlan restart{};
+    std::uint64_t exits = 0;
+  };
+
+  void set_closing(const std::string& node, bool is_closing);
+
   // These members do not change after the construction.
   RunState& state_;
   std::uint32_t senders_ = 0;
@@ -92,6 +113,8 @@ class ScenarioClients {
   std::vector<std::unique_ptr<Workload>> workloads_;
   std::vector<Workload*> in_order_of_finish_;
   // These members change, and exist only in memory.
+  std::map<std::string, MemberNode> members_;
+  std::map<std::string, std::int32_t> asked_partitions_;  // The highest total, by topic.
   TestSeries tests_;
   Time stopped_at_{};
   bool have_achieved_ = false;

@@ -67,6 +67,18 @@ class ShareGroupsWorkload final : public Workload {
     for (ShareLedger& ledger : ledgers_) ledger.note_added_partition(partition);
   }
 
+  // A step may have allowed the loss of records since the groups subscribed.
+  void stop() override {
+    for (const ShareLedger& ledger : ledgers_) {
+      for (checkers::ShareSubscription& one : ledger.history().partitions) {
+        const std::string& topic =
+            state_.recorder.history().topic_partitions.at(one.partition).topic;
+        one.may_lose_records =
+            state_.topics[topic].may_lose_committed || may_lose_share_state(state_);
+      }
+    }
+  }
+
   // Only after the final reads no record and no transaction is on its way.
   bool outlasts_final_reads() const override { return true; }
 
@@ -159,7 +171,7 @@ class ShareGroupsWorkload final : public Workload {
     clients_.new_sender();
     MemberNode& member = members_[name] = {.ledger = &ledger, .life = {.node = name}};
     member.life.steps = clients_.add_inbox(name);
-    member.node = state_.run.add_node(name, [this, &member](Env& env) {
+    member.node = clients_.add_member(name, [this, &member](Env& env) {
       run_share_member(env, state_, *member.ledger, member.life);
     });
   }

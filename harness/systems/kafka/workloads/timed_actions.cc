@@ -1,18 +1,20 @@
-// The workload of the [[action]] tables. Its node is not in the topology, so no fault hits it.
+// The workload of the operator, who performs the [[action]] tables and the steps that are actions.
+// Its node is not in the topology, so no fault hits it.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstddef>
-#include <cstdint>
+#include <deque>
 #include <memory>
 #include <string>
-#include <string_view>
+#include <utility>
 #include <vector>
 
-#include "harness/scenario/problems.h"
 #include "harness/systems/kafka/omissions.h"
-#include "harness/systems/kafka/workloads/scenario_clients.h"
-#include "harness/systems/kafka/workloads/topic_admin.h"
+#include "harness/systems/kafka/spec/actions.h"
+#include "harness/systems/kafka/steps/stepped_clients.h"
+#include "harness/systems/kafka/workloads/operator_actions.h"
+#include "harness/systems/kafka/workloads/retrying_admin.h"
 #include "harness/systems/kafka/workloads/workload.h"
 #include "harness/systems/kafka/workloads/workload_list.h"
 #include "runtime/sync.h"
@@ -20,46 +22,105 @@
 namespace faultline::harness {
 namespace {
 
-using client::ClientResult;
-
-struct ActionOutcome {
-  bool is_done = false;
-  bool is_moving = false;  // A reassignment was accepted, and has not been seen to complete.
+struct OrderedAction : ActionProgress {
+  std::string label{};       // Such as "action[0] (reassign)".
+  bool is_step = false;      // It begins at once.
+  StepPerformer::End end{};  // It is set until a step has had its outcome.
+  bool is_asking = false;    // Whether a request is under way.
+  bool is_accepted = false;
+  bool has_timed_out = false;
+  ActionEffect effect = ActionEffect::pending;
   std::string last_error{};
+
+  void conclude() {
+    if (end == nullptr) return;
+    StepOutcome outcome{.value = value};
+    if (effect != ActionEffect::seen) {
+      using enum StepOutcome::Kind;
+      outcome = {.kind = may_have_effect || is_asking ? unknown : failed, .error = shortfall()};
+      if (!last_error.empty())
+        outcome.error = is_accepted ? outcome.error + ": " + last_error : last_error;
+    }
+    std::exchange(end, nullptr)(std::move(outcome));
+  }
+
+  std::string shortfall() const {
+    if (!is_accepted) return "was not accepted";
+    if (effect == ActionEffect::pending) return "was not seen to complete during the workload";
+    return action.kind == ActionKind::reassign ? "was cancelled or replaced before it was complete"
+                                               : "was not complete when a fault ended the member";
+  }
 };
 
 class ActionLoad {
  public:
-  ActionLoad(Env& env, RunState& state) : env_(env), state_(state), topics_(env, state, node_) {}
+  ActionLoad(Env& env, ScenarioClients& clients)
+      : env_(env), state_(clients.state()), actions_(env, clients) {}
 
-  // Begins each action at its time, and retries it until the cluster accepts or refuses it, or the
-  // workload ends.
-  void run(std::vector<ActionOutcome>& outcomes) {
+  /// `orders` grows while steps run, and `changed` then wakes this process.
+  void run(std::deque<OrderedAction>& orders, Condition& changed) {
     TaskGroup tasks(env_.tasks);
-    for (std::size_t i = 0; i < state_.spec.actions.size(); ++i)
-      tasks.spawn("load.action", [&, i] { perform(state_.spec.actions[i], outcomes[i]); });
+    std::size_t next = 0;
+    do {
+      for (; next < orders.size(); ++next)
+        tasks.spawn("load.action", [this, &order = orders[next]] { perform(order); });
+    } while (is_run_by_steps(state_.scenario) && !state_.stopping && changed.wait());
     tasks.join();
-    lift_throttles();
+
+    if (!actions_.has_limits()) return;
+    while (!state_.stopping && rest(between_attempts)) continue;
+    actions_.lift_limits();
   }
 
  private:
-  static constexpr Duration retry_pause = 50ms;
-
   bool rest(Duration time) const { return sleep_until(after(env_.clock.now(), time)).has_value(); }
+  bool gives_up(const OrderedAction& order) const { return state_.stopping || order.has_timed_out; }
 
-  void perform(const TimedAction& action, ActionOutcome& outcome) {
-    if (!rest(after(state_.run.began(), action.at) - state_.now())) return;
+  void perform(OrderedAction& order) {
+    const TimedAction& action = order.action;
+    if (!order.is_step && !rest(after(state_.run.began(), action.at) - state_.now())) return;
+    // A request that is under way goes on, so that no topic stays half recreated.
+    if (action.timeout) {
+      state_.world.schedule(after(state_.now(), *action.timeout), [&order] {
+        order.has_timed_out = true;
+        order.conclude();
+      });
+    }
     if (!state_.stopping) tell(action, "an operator " + action_text(action));
-    for (bool is_repeated = false; !state_.stopping; is_repeated = true) {
-      const ClientResult<> result = attempt(action);
-      if (result && is_repeated) tell(action, "the operator's repeated request succeeded");
-      if (result) return note_done(action, outcome);
-      state_.check_error(node_, result.error());
-      outcome.last_error = to_string(result.error());
-      const bool may_pass = result.error().retriable() || result.error().is_transport();
-      if (!is_repeated || !may_pass)
-        tell(action, "the operator's request failed: " + outcome.last_error);
-      if (!may_pass || !rest(retry_pause)) return;
+    if (request(order)) await_effect(order);
+    order.conclude();
+  }
+
+  // Retries until the cluster accepts or refuses the action.
+  bool request(OrderedAction& order) {
+    for (bool is_repeated = false; !gives_up(order); is_repeated = true) {
+      order.is_asking = true;
+      const client::ClientResult<> result = actions_.request(order);
+      order.is_asking = false;
+      order.may_have_effect = order.may_have_effect || result || !result.error().definite;
+      if (result && is_repeated) tell(order.action, "the operator's repeated request succeeded");
+      if (result) return true;
+
+      state_.check_error(std::string(operator_name), result.error());
+      order.last_error = to_string(result.error());
+      const bool is_retried = may_pass(result.error());
+      if (!is_repeated || !is_retried)
+        tell(order.action, "the operator's request failed: " + order.last_error);
+      if (!is_retried || !rest(between_attempts)) break;
+    }
+    return false;
+  }
+
+  // What is seen only after the healing does not count.
+  void await_effect(OrderedAction& order) {
+    order.is_accepted = true;
+    order.last_error.clear();
+    if (!order.action.name.empty()) state_.run.announce(order.action.name);
+    if (!OperatorActions::needs_look(order.action.kind)) order.effect = ActionEffect::seen;
+    while (order.effect == ActionEffect::pending && rest(between_attempts) && !gives_up(order)) {
+      const client::ClientResult<ActionEffect> effect = actions_.look(order);
+      order.last_error = effect ? "" : to_string(effect.error());
+      if (effect && !state_.stopping) order.effect = *effect;
     }
   }
 
@@ -67,101 +128,73 @@ class ActionLoad {
   void tell(const TimedAction& action, std::string text) const {
     std::vector subjects{action_subject(std::string(name_of(action.kind)))};
     if (!action.partition.empty()) subjects.emplace_back(partition_of(action));
+    if (!action.group.empty()) subjects.push_back({"group", action.group});
     state_.run.events.add({.kind = "action." + std::string(name_of(action.kind)),
                            .text = std::move(text),
                            .subjects = std::move(subjects),
                            .role = RunEvent::Role::fault});
   }
 
-  void note_done(const TimedAction& action, ActionOutcome& outcome) {
-    outcome.is_done = true;
-    if (!action.name.empty()) state_.run.announce(action.name);
-    if (action.kind == ActionKind::reassign) await_move(partition_of(action), outcome);
-  }
-
-  // The controller accepts a move at once, also to a broker that is down.
-  void await_move(const TopicPartition& partition, ActionOutcome& outcome) {
-    outcome.is_moving = true;
-    while (outcome.is_moving && rest(retry_pause) && !state_.stopping) {
-      const auto moves = topics_.admin.list_reassignments(topics_.deadline());
-      outcome.is_moving = !moves || state_.stopping || moves->contains(partition);
-    }
-  }
-
-  ClientResult<> attempt(const TimedAction& action) {
-    const TopicPartition partition = partition_of(action);
-    switch (action.kind) {
-      case ActionKind::reassign:
-        return topics_.reassign(partition, {action.replicas.begin(), action.replicas.end()});
-      case ActionKind::preferred_leader:
-        return topics_.elect_leader(partition, protocol::ElectionType::preferred);
-      case ActionKind::unclean_leader:
-        return topics_.elect_leader(partition, protocol::ElectionType::unclean);
-      case ActionKind::delete_records:
-        return topics_.delete_records(partition, [](auto, std::int64_t end) { return end; });
-      case ActionKind::recreate_topic: return topics_.recreate_topic(action.topic);
-      case ActionKind::alter_config: break;
-    }
-
-    std::vector<client::ConfigChange> changes;
-    for (const auto& [key, value] : action.config)
-      changes.push_back({.name = key, .value = value.text});
-    if (!action.topic.empty()) return topics_.alter_config(action.topic, changes);
-    return topics_.admin_once.change_configs({client::ResourceType::broker, ""}, changes,
-                                             topics_.deadline());
-  }
-
-  // Healing ends a throttle as it ends a fault, or a move could outlast the final check.
-  void lift_throttles() {
-    std::vector<std::string> rates;
-    for (const char* key :
-         {"leader.replication.throttled.rate", "follower.replication.throttled.rate"}) {
-      const auto sets_it = [&](const TimedAction& action) { return action.config.contains(key); };
-      if (std::ranges::any_of(state_.spec.actions, sets_it)) rates.emplace_back(key);
-    }
-    if (rates.empty()) return;
-    while (!state_.stopping && rest(retry_pause)) continue;
-    topics_.remove_settings("", rates);
-  }
-
   Env& env_;
   RunState& state_;
-  const std::string node_{operator_name};
-  TopicAdmin topics_;
+  OperatorActions actions_;
 };
 
-class TimedActionsWorkload final : public Workload {
+class TimedActionsWorkload final : public Workload, private StepPerformer {
  public:
-  explicit TimedActionsWorkload(ScenarioClients& clients)
-      : Workload(clients), outcomes_(state_.spec.actions.size()) {
-    if (outcomes_.empty()) return;
-    node_ = clients.add_client(std::string(operator_name),
-                               [this](Env& env) { ActionLoad(env, state_).run(outcomes_); });
+  explicit TimedActionsWorkload(ScenarioClients& clients) : Workload(clients) {
+    for (const TimedAction& action : state_.spec.actions) {
+      const std::string path = item_path("action", orders_.size());
+      orders_.push_back({{action}, fmt::format("{} ({})", path, name_of(action.kind))});
+    }
+    if (orders_.empty() && !is_run_by_steps(state_.scenario)) return;
+    node_ = clients.add_client(std::string(operator_name), [this](Env& env) {
+      ActionLoad(env, clients_).run(orders_, changed_);
+    });
   }
 
   void start() override {
     if (node_ != sim::no_node) state_.world.restart(node_, Duration{});
   }
 
+  StepPerformer* performer_of(const StepKind& kind) override {
+    const auto is_it = [&](const StepKind& own) { return &own == &kind; };
+    return std::ranges::any_of(action_step_kinds(), is_it) ? this : nullptr;
+  }
+
+  void stop() override { changed_.notify_all(); }
+
   void check(OmissionList& omissions) override {
-    for (std::size_t i = 0; i < outcomes_.size(); ++i) {
-      const std::string_view kind = name_of(state_.spec.actions[i].kind);
-      const ActionOutcome& outcome = outcomes_[i];
-      omissions.count_action(kind, outcome.is_done ? 1 : 0);
-      if (outcome.is_moving)
-        omissions.add(
-            OmissionList::Kind::action,
-            {item_path("action", i) + " (reassign) was not seen to complete during the workload",
-             "", true});
-      if (!outcome.is_done)
-        omissions.add(OmissionList::Kind::action,
-                      {fmt::format("{} ({}) was not accepted", item_path("action", i), kind),
-                       outcome.last_error});
+    for (const OrderedAction& order : orders_) {
+      const bool is_done = order.effect == ActionEffect::seen;
+      omissions.count_action(name_of(order.action.kind), is_done ? 1 : 0);
+      if (is_done || is_cancelled(order)) continue;
+      omissions.add(OmissionList::Kind::action,
+                    {order.label + " " + order.shortfall(), order.last_error, order.is_accepted});
     }
   }
 
  private:
-  std::vector<ActionOutcome> outcomes_;  // In the order of the scenario's tables.
+  void begin(const StepKind& kind, const Spec& arguments, End end) override {
+    state_.topics.resolve_again();  // The action has joined the scenario of the run.
+    orders_.push_back({{arguments.as<ActionStep>().action},
+                       fmt::format("a step ({})", kind.name),
+                       /*is_step=*/true,
+                       std::move(end)});
+    changed_.notify_all();
+  }
+
+  // A move that the scenario has cancelled has done what it was for.
+  bool is_cancelled(const OrderedAction& move) const {
+    return move.effect == ActionEffect::overtaken &&
+           std::ranges::any_of(orders_, [&](const OrderedAction& one) {
+             return one.action.kind == ActionKind::cancel_reassignment && one.is_accepted &&
+                    one.action.partition == move.action.partition;
+           });
+  }
+
+  std::deque<OrderedAction> orders_;  // The scenario's tables, and then the steps so far.
+  Condition changed_;
   sim::NodeId node_ = sim::no_node;
 };
 

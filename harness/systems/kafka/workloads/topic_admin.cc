@@ -64,10 +64,11 @@ ClientResult<> TopicAdmin::delete_records(
   return {};
 }
 
-ClientResult<> TopicAdmin::reassign(const TopicPartition& partition,
-                                    std::vector<std::int32_t> replicas) {
-  return outcome_for(partition,
-                     admin.alter_reassignments({{partition, std::move(replicas)}}, deadline()));
+ClientResult<> TopicAdmin::reassign(
+    const std::map<TopicPartition, std::optional<std::vector<std::int32_t>>>& targets) {
+  const auto outcomes = admin.alter_reassignments(targets, deadline());
+  for (const auto& [partition, replicas] : targets) TRY(outcome_for(partition, outcomes));
+  return {};
 }
 
 ClientResult<> TopicAdmin::elect_leader(const TopicPartition& partition,
@@ -107,7 +108,7 @@ bool TopicAdmin::remove_settings(const std::string& broker, const std::vector<st
   for (;;) {
     const ClientResult<> removed =
         admin.change_configs({client::ResourceType::broker, broker}, changes, deadline());
-    if (removed || !(removed.error().retriable() || removed.error().is_transport())) return true;
+    if (removed || !may_pass(removed.error())) return true;
     if (!sleep_until(after(env_.clock.now(), retry_pause))) return false;
   }
 }

@@ -2,6 +2,8 @@
 // random admins and the [[action]] tables use it.
 #pragma once
 
+#include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -9,6 +11,11 @@
 #include "harness/systems/kafka/run_state.h"
 
 namespace faultline::harness {
+
+/// Returns whether a later attempt may succeed.
+inline bool may_pass(const client::ClientError& error) {
+  return error.retriable() || error.is_transport();
+}
 
 /// Each function makes one attempt, and suspends.
 class TopicAdmin {
@@ -23,8 +30,9 @@ class TopicAdmin {
   client::ClientResult<> delete_records(
       const TopicPartition& partition,
       const std::function<std::int64_t(std::int64_t start, std::int64_t end)>& choose);
-  client::ClientResult<> reassign(const TopicPartition& partition,
-                                  std::vector<std::int32_t> replicas);
+  /// A partition without replicas has its move cancelled. Errors: that of the first partition.
+  client::ClientResult<> reassign(
+      const std::map<TopicPartition, std::optional<std::vector<std::int32_t>>>& targets);
   client::ClientResult<> elect_leader(const TopicPartition& partition, protocol::ElectionType type);
   client::ClientResult<> alter_config(const std::string& topic,
                                       const std::vector<client::ConfigChange>& changes);

@@ -116,7 +116,8 @@ class TopicsWorkload final : public Workload {
 
     TaskGroup growing(env.tasks);
     for (const Topic& topic : state_.spec.topics) {
-      if (topic.grows_at) growing.spawn("setup.grow", [&] { grow(retrying, topic); });
+      if (first_partitions_of(topic) < topic.partitions.high)
+        growing.spawn("setup.grow", [&] { grow(retrying, topic); });
     }
     growing.join();
   }
@@ -135,17 +136,18 @@ class TopicsWorkload final : public Workload {
     return true;
   }
 
+  // The partitions that no action has added come at the end, so that the final checks find all.
   void grow(RetryingAdmin& retrying, const Topic& topic) {
     const auto is_due = [&] {
-      return state_.began() != Time{} && state_.now() >= after(state_.began(), *topic.grows_at);
+      return topic.grows_at && state_.began() != Time{} &&
+             state_.now() >= after(state_.began(), *topic.grows_at);
     };
     while (!state_.stopping && !is_due()) {
       if (!sleep_until(after(retrying.env().clock.now(), between_attempts))) return;
     }
 
     const auto total = static_cast<std::int32_t>(topic.partitions.high);
-    for (const auto& workload : clients_.workloads())
-      workload->before_new_partition({topic.name, total - 1});
+    clients_.before_growth(topic.name, total);
     const AdminRequest request{"add a partition to " + topic.name,
                                protocol::ErrorCode::invalid_partitions,
                                protocol::ErrorCode::invalid_replication_factor};
