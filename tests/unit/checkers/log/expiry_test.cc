@@ -64,6 +64,18 @@ class TimedHistory {
     recorder_.complete_txn(id, now_, Outcome::ok, {}, std::vector{record(offset)});
     commit(process, -1, offset + 1);
   }
+  void poll(std::int32_t process, std::int64_t offset) {
+    const OperationId id = recorder_.invoke_poll(process, now_);
+    recorder_.set_group(id, "g");
+    recorder_.complete_poll(id, now_, Outcome::ok, std::vector{record(offset)});
+  }
+  /// An operator sets the group's offset.
+  void reset(std::int64_t offset, Outcome outcome) {
+    const OperationId id =
+        recorder_.invoke_positioning(OperationKind::commit, 7, now_, std::vector{record(offset)});
+    recorder_.set_group(id, "g");
+    recorder_.complete(id, now_, outcome);
+  }
   void read_all(const std::vector<LogRecord>& records,
                 const std::vector<RecordAttributes>& known = {}) {
     const OperationId id = recorder_.invoke_poll(8, now_, /*final_read=*/true);
@@ -399,4 +411,48 @@ TEST_CASE("key order: only a send without idempotence that has timed out may lan
   CHECK(found({1, 3, 2}, true) == "key-reordered! ");
   CHECK(found({2, 1, 3}, false) == "key-reordered! ");
   CHECK(found({3, 1, 2}, false) == "key-reordered! nonmonotonic-send! ");
+}
+
+TEST_CASE("operator: a reset excuses exactly the records that it has moved over") {
+  constexpr std::int64_t end = 6;
+  for_excused_and_unexcused([](RandomStream& random) {
+    const bool is_pipeline = random.chance({1, 2});
+    LogPromises promises;
+    promises.has_all_commits = true;
+    (is_pipeline ? promises.exactly_once_groups : promises.at_least_once_groups) = {"g"};
+    if (!is_pipeline) promises.at_most_once_groups = {"g"};
+
+    TimedHistory history;
+    std::vector<LogRecord> log;
+    for (std::int64_t i = 0; i < end; ++i) history.send(log.emplace_back(TimedHistory::record(i)));
+    const auto consume = [&](std::int32_t member, std::int64_t from, std::int64_t to) {
+      history.join(member, member);
+      for (std::int64_t i = from; i < to; ++i) {
+        if (is_pipeline) history.process(member, i);
+        if (!is_pipeline) history.poll(member, i);
+      }
+    };
+
+    // The first member may commit one record more than it has got.
+    const std::int64_t got = sampled_in(random, 1, end - 2);
+    const std::int64_t committed = got + (random.chance({1, 4}) ? 1 : 0);
+    consume(1, 0, got);
+    history.commit(1, 1, committed);
+    const std::int64_t reset = sampled_in(random, 0, end - 1);
+    const bool is_refused = random.chance({1, 4});
+    history.reset(reset, is_refused ? Outcome::fail : Outcome::ok);
+    const std::int64_t start = random.chance({1, 2}) ? reset : sampled_in(random, 0, end - 1);
+    consume(2, start, end);
+    history.commit(2, 2, end);
+    history.read_all(log);
+
+    const bool skips_wrongly =
+        start > got && (is_refused || committed > got || start > reset);
+    const bool repeats_wrongly = start < got && (is_refused || start < reset);
+    const std::string found = history.found(promises);
+    INFO(found);
+    CHECK(found.contains(is_pipeline ? "never-processed" : "lost-by-group") == skips_wrongly);
+    CHECK(found.contains(is_pipeline ? "processed-twice" : "redelivered") == repeats_wrongly);
+    return !skips_wrongly && !repeats_wrongly;
+  });
 }
