@@ -1,5 +1,7 @@
 """An operator's actions have their effects, as steps and as [[action]], and are valid under faults."""
 
+import random
+
 import pytest
 
 from support.program import faultline
@@ -129,8 +131,8 @@ def test_a_quota_delays_its_client_until_it_is_removed():
     def quota(rate):
         return step("set_quota", client="w", config={"producer_byte_rate": rate})
 
-    sends = [send(count=20) for _ in range(6)]
-    steps = [send(), *sends, quota(1000), *sends, quota("none"), *sends, *sends]
+    quick, slow = [send(count=20)] * 6, [send(None, count=20)] * 6
+    steps = [send(), *quick, quota(1000), *slow, quota("none"), *slow, *quick]
     at = [response["at_ns"] for response in drive(GROUP, steps)[0]]
     free, limited, free_again = at[6] - at[0], at[13] - at[7], at[26] - at[20]
     assert limited > 5 * max(free, free_again)
@@ -144,6 +146,44 @@ def test_the_checks_learn_what_a_step_makes_legal():
         step("alter_config", topic="t", config={"retention.ms": 1, "segment.ms": 1}),
     ):
         drive(text, [send(count=3), action, step("wait", **{"for": "1s"}), send()])
+
+
+def random_steps(seed):
+    draw = random.Random(seed)
+    steps = [send(), step("join", client="g-0")]
+    for _ in range(40):
+        member, partition = f"g-{draw.randrange(2)}", f"t-{draw.randrange(3)}"
+        broker, rate = draw.randrange(4), draw.choice([100, 5000, "none"])
+        choices = [
+            *[send(None, partition=draw.randrange(3), count=3, timeout="1s")] * 3,
+            *(step(do, None, client=member) for do in ("join", "poll", "poll", "commit_offsets")),
+            step("stop_member", None, client=draw.choice([member, "g"]), restart_after="100ms"),
+            step("reset_offsets", None, group="g", offset=draw.randrange(8)),
+            step("reassign", None, partition=partition, replicas=draw.sample(range(4), 2)),
+            step("cancel_reassignment", None, partition=partition),
+            step("add_broker", None, broker=3),
+            step("drain_broker", None, broker=broker, timeout="2s"),
+            step("add_partitions", None, topic="t", partitions=draw.choice([2, 3])),
+            step("set_quota", None, client="w", config={"producer_byte_rate": rate}),
+            step(draw.choice(["kill", "partition"]), None, node=f"broker-{broker}"),
+            *[step("heal")] * 2,
+        ]
+        steps.append(draw.choice(choices))
+    return steps
+
+
+RANDOM = """cluster = { brokers = 4, first_brokers = 3 }
+topic = [{ name = "t", partitions = 3, first_partitions = 1, replication = 2 }]
+producer = [{ name = "w" }]
+group = [{ name = "g", count = 2 }]
+checks.forbid = ["lost-by-group"]
+checks.tolerate = ["not-performed"]
+"""
+
+
+@pytest.mark.parametrize("seed", range(1, 4))
+def test_random_actions_are_valid_under_faults(seed):
+    drive(RANDOM, random_steps(seed), seed=seed)
 
 
 WRONG = {
@@ -242,7 +282,7 @@ def test_stop_is_refused_for_a_client_without_a_group(run):
     assert "only to the members of groups" in said
 
 
-def test_a_failure_keeps_only_the_actions_that_it_needs(run):
+def test_a_failure_keeps_only_the_actions_that_it_needs(run, tmp_path):
     text = """duration = "3s"
     topic = [{ name = "t", partitions = 3, first_partitions = 1 }]
     producer = [{ name = "w" }]
@@ -254,4 +294,6 @@ def test_a_failure_keeps_only_the_actions_that_it_needs(run):
       { at = "2s", do = "delete_records", partition = "t-0" },
     ]"""
     said = run(text, "--shrink", status=1).stdout
-    assert "stopped g gracefully" in said and "added partitions" not in said
+    shrunk = (tmp_path / "s-seed-1.toml").read_text()
+    assert "an operator deleted the records of t-0" in said
+    assert shrunk.count("[[action]]") == 1 and "first_partitions" not in shrunk

@@ -52,6 +52,7 @@ client::ClientResult<> configure_share_group(Env& env, RunState& state, const Sh
   TRY(writer.change_configs(group, changes, deadline()));
 
   for (const Endpoint& broker : std::exchange(config.bootstrap, {})) {
+    if (state.absent_brokers.contains(broker.host)) continue;
     config.bootstrap = {broker};
     client::Admin admin(env, config);
     std::size_t known = 0;

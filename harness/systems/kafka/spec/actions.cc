@@ -302,6 +302,8 @@ void check_first_brokers(const Scenario& scenario, Problems& problems) {
          "all voters run from the start: lower cluster.voters, or use dedicated controllers");
   refuse(spec.liveness.core != CoreKind::all || has_episodes(scenario),
          "this works only with liveness.core = \"all\", and without [episodes]");
+  refuse(std::ranges::any_of(spec.admins, has_conformance_tests),
+         "conformance tests need all brokers from the start");
   for (const Topic& topic : spec.topics)
     refuse(topic.replication > cluster.first_brokers,
            fmt::format("'{}' needs {} brokers from the start", topic.name, topic.replication));

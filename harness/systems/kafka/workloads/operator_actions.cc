@@ -6,7 +6,7 @@
 #include "broker/client/admin/admin_groups.h"
 #include "broker/client/admin/admin_quotas.h"
 #include "harness/systems/kafka/spec/actions.h"
-#include "harness/systems/kafka/steps/step_values.h"
+#include "harness/systems/kafka/steps/client_values.h"
 #include "harness/systems/kafka/workloads/retrying_admin.h"
 
 namespace faultline::harness {
