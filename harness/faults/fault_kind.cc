@@ -21,7 +21,7 @@ constexpr std::array<FaultInfo, 66> table{{
      .restart_after = span(50ms, 1s)},
     {.kind = FaultKind::stop,
      .name = "stop",
-     .what = "the server is asked to stop cleanly (a program gets SIGTERM), and is started again",
+     .what = "the server or member stops cleanly (a program gets SIGTERM), and is started again",
      .restart_after = span(50ms, 1s)},
     {.kind = FaultKind::wipe,
      .name = "wipe",

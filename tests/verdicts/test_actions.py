@@ -1,4 +1,4 @@
-"""An operator's actions have their effects, as steps and as [[action]], and are valid under faults."""
+"""Actions have their effects, as steps and as [[action]], and are valid under faults."""
 
 import random
 

@@ -37,14 +37,15 @@ struct OrderedAction : ActionProgress {
     StepOutcome outcome{.value = value};
     if (effect != ActionEffect::seen) {
       using enum StepOutcome::Kind;
-      outcome = {.kind = may_have_effect || is_asking ? unknown : failed, .error = shortfall()};
+      outcome = {.kind = may_have_effect || is_asking ? unknown : failed,
+                 .error = what_is_missing()};
       if (!last_error.empty())
         outcome.error = is_accepted ? outcome.error + ": " + last_error : last_error;
     }
     std::exchange(end, nullptr)(std::move(outcome));
   }
 
-  std::string shortfall() const {
+  std::string what_is_missing() const {
     if (!is_accepted) return "was not accepted";
     if (effect == ActionEffect::pending) return "was not seen to complete during the workload";
     return action.kind == ActionKind::reassign ? "was cancelled or replaced before it was complete"
@@ -169,8 +170,8 @@ class TimedActionsWorkload final : public Workload, private StepPerformer {
       const bool is_done = order.effect == ActionEffect::seen;
       omissions.count_action(name_of(order.action.kind), is_done ? 1 : 0);
       if (is_done || is_cancelled(order)) continue;
-      omissions.add(OmissionList::Kind::action,
-                    {order.label + " " + order.shortfall(), order.last_error, order.is_accepted});
+      omissions.add(OmissionList::Kind::action, {order.label + " " + order.what_is_missing(),
+                                                 order.last_error, order.is_accepted});
     }
   }
 

@@ -446,8 +446,7 @@ TEST_CASE("operator: a reset excuses exactly the records that it has moved over"
     history.commit(2, 2, end);
     history.read_all(log);
 
-    const bool skips_wrongly =
-        start > got && (is_refused || committed > got || start > reset);
+    const bool skips_wrongly = start > got && (is_refused || committed > got || start > reset);
     const bool repeats_wrongly = start < got && (is_refused || start < reset);
     const std::string found = history.found(promises);
     INFO(found);

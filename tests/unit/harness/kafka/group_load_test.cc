@@ -103,7 +103,7 @@ TEST_CASE("groups: a key without effect and a fault without a target are errors"
       {"pipeline[0].topics=['out']", "would read what it writes"},
       {"chaos.kill.node='coordinator of reader'", "'readers'"},
       {"chaos.kill.node='transaction coordinator of copier-2'", "transactional id"},
-      {"chaos.stop={ node = 'actor', when = 'member_joins' }", "applies to servers only"}};
+      {"chaos.stop={ node = 'actor', when = 'member_joins' }", "only to the members of groups"}};
   for (const auto& [setting, message] : mistakes) {
     INFO(setting);
     const ReadScenario read =
