@@ -1,5 +1,5 @@
 // The actions of an operator. One table gives their names and keys, both for [[action]] and for
-// steps. workloads/operator_actions.h carries them out.
+// steps. actions/operator_actions.h carries them out.
 #pragma once
 
 #include <span>

@@ -10,10 +10,10 @@
 #include <utility>
 #include <vector>
 
+#include "harness/systems/kafka/actions/operator_actions.h"
 #include "harness/systems/kafka/omissions.h"
 #include "harness/systems/kafka/spec/actions.h"
 #include "harness/systems/kafka/steps/stepped_clients.h"
-#include "harness/systems/kafka/workloads/operator_actions.h"
 #include "harness/systems/kafka/workloads/retrying_admin.h"
 #include "harness/systems/kafka/workloads/workload.h"
 #include "harness/systems/kafka/workloads/workload_list.h"

@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/workloads/operator_actions.h"
+#include "harness/systems/kafka/actions/operator_actions.h"
 
 #include <algorithm>
 
