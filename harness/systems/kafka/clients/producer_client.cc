@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "broker/protocol/partitioner.h"
+#include "harness/systems/kafka/clients/record_key.h"
 #include "harness/systems/kafka/steps/stepped_clients.h"
 #include "harness/systems/kafka/workloads/payload.h"
-#include "harness/systems/kafka/workloads/record_key.h"
 #include "harness/systems/kafka/workloads/record_number.h"
 
 namespace faultline::harness {

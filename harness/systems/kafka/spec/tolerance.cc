@@ -3,6 +3,7 @@
 #include <algorithm>
 #include "checkers/rule_needs.h"
 #include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/steps/stepped_clients.h"
 #include "harness/systems/kafka/system.h"
 
 namespace faultline::harness {
@@ -46,7 +47,9 @@ std::optional<bool> KafkaSystem::applies_rule(const Scenario& scenario,
   const bool has_any_client = has_program_brokers(scenario) && spec.topics.empty();
   const bool has_transactions =
       !spec.pipelines.empty() || std::ranges::any_of(spec.producers, &Producer::transactional);
-  const auto has_keys = [](const Producer& producer) { return producer.keys > 0; };
+  const auto has_keys = [&](const Producer& producer) {
+    return producer.keys > 0 || follows_steps(scenario, producer.name);  // A step may state one.
+  };
   switch (need) {
     case nothing:
     case kafka_cluster:

@@ -3,8 +3,8 @@
 #include <array>
 #include <utility>
 
+#include "harness/systems/kafka/clients/record_key.h"
 #include "harness/systems/kafka/spec/spec.h"
-#include "harness/systems/kafka/workloads/record_key.h"
 
 namespace faultline::harness {
 
@@ -72,7 +72,8 @@ std::span<const StepKind> client_step_kinds() {
       client_kind<begin>("begin", "A transactional producer begins a transaction."),
       client_kind<commit>("commit",
                           "A producer commits its transaction, or aborts it if an earlier step in "
-                          "it has gone wrong. If the step fails, the transaction never commits."),
+                          "it has gone wrong. The transaction is then over, whatever the outcome, "
+                          "unless the step has timed out before its turn."),
       client_kind<abort>("abort", "A producer aborts its transaction."),
       client_kind<send_offsets>(
           "send_offsets",

@@ -6,11 +6,11 @@
 #include <memory>
 #include <string>
 
+#include "harness/systems/kafka/clients/record_key.h"
 #include "harness/systems/kafka/steps/consumer_steps.h"
 #include "harness/systems/kafka/steps/producer_steps.h"
 #include "harness/systems/kafka/steps/step_inbox.h"
 #include "harness/systems/kafka/steps/stepped_clients.h"
-#include "harness/systems/kafka/workloads/record_key.h"
 #include "harness/systems/kafka/workloads/scenario_clients.h"
 #include "harness/systems/kafka/workloads/workload_list.h"
 

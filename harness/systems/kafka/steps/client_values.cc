@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "harness/steps/step_values.h"
-#include "harness/systems/kafka/workloads/record_key.h"
+#include "harness/systems/kafka/clients/record_key.h"
 
 namespace faultline::harness {
 

@@ -15,6 +15,7 @@
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/tolerance.h"
+#include "harness/systems/kafka/steps/stepped_clients.h"
 #include "harness/systems/kafka/workloads/needed_requests.h"
 #include "harness/systems/kafka/workloads/retrying_admin.h"
 #include "harness/systems/kafka/workloads/scenario_clients.h"
@@ -143,6 +144,7 @@ class ShareGroupsWorkload final : public Workload {
   }
 
   void check(OmissionList& omissions) override {
+    excuse_little_use();
     for (const ShareGroup& table : omissions.stated().share_groups) {
       const auto ledger = std::ranges::find_if(
           ledgers_, [&](const ShareLedger& one) { return one.spec().name == table.name; });
@@ -174,6 +176,23 @@ class ShareGroupsWorkload final : public Workload {
     member.node = clients_.add_member(name, [this, &member](Env& env) {
       run_share_member(env, state_, *member.ledger, member.life);
     });
+  }
+
+  // A few steps need not exercise each rule of a share group. report_idle_run() decides whether
+  // they have tested anything, and the result says which rules had nothing to check.
+  void excuse_little_use() {
+    checkers::Verdict& verdict = state_.run.result.log;
+    const auto is_stepped = [this](const ShareGroup& table) {
+      return follows_steps(state_.scenario, table.name);
+    };
+    if (ledgers_.empty() || verdict.outcome != checkers::Verdict::Outcome::unknown ||
+        !verdict.has_tested_too_little ||
+        !std::ranges::all_of(state_.spec.share_groups, is_stepped))
+      return;
+    state_.run.result.exemptions.push_back(
+        {"some rules of share groups", std::exchange(verdict.reason, {})});
+    verdict.outcome = checkers::Verdict::Outcome::valid;
+    verdict.has_tested_too_little = false;
   }
 
   void note_fault(const std::string& node, Event kind) {

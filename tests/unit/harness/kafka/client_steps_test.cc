@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/systems/kafka/workloads/record_key.h"
+#include "harness/systems/kafka/clients/record_key.h"
 #include "step_runs.h"
 
 using namespace faultline;
@@ -242,6 +242,17 @@ TEST_CASE("client steps: a run is not valid if no rule could check its steps") {
     steps.done("poll", "client='r'");
   });
   CHECK_THAT(complaints_of(result), Catch::Matchers::StartsWith("vacuous: "));
+}
+
+TEST_CASE("client steps: rules of a share group that they leave unchecked are an exemption") {
+  const RunResult result = run_steps({}, [](Steps steps) {
+    steps.done("send", "client='w', topic='t'");
+    steps.done("kill", "node='broker-0'");
+    steps.done("wait", "for='5s'");
+  });
+  CHECK(complaints_of(result) == "");
+  CHECK(std::ranges::count(result.exemptions, "some rules of share groups", &Exemption::subject) ==
+        1);
 }
 
 TEST_CASE("client steps: catching up after the last step counts towards no minimum") {

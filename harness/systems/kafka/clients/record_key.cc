@@ -1,4 +1,4 @@
-#include "harness/systems/kafka/workloads/record_key.h"
+#include "harness/systems/kafka/clients/record_key.h"
 
 #include <algorithm>
 
