@@ -10,6 +10,7 @@
 #include "broker/metadata/features.h"
 #include "broker/protocol/messages/api_versions.h"
 #include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/steps/stepped_clients.h"
 #include "harness/systems/kafka/subjects.h"
 #include "runtime/sync.h"
 
@@ -97,6 +98,7 @@ void ProtocolView::run(Env& env) {
 }
 
 bool ProtocolView::has_target(Target::Kind kind) const {
+  if (is_run_by_steps(state_.scenario)) return true;  // The next step may name any role.
   return std::ranges::any_of(state_.scenario.faults, [&](const FaultSpec& fault) {
     NodeNames words{fault.node, fault.peer};
     for (const NodeGroups::Group& group : fault.groups.groups)
