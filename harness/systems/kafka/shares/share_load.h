@@ -29,8 +29,6 @@ inline std::string dead_letter_topic(const ShareGroup& spec) { return "dlq." + s
 bool set_up_share_group(RetryingAdmin& admin, RunState& state, const ShareGroup& spec);
 /// Returns whether the coordinators' log may lose committed records, and with them delivery state.
 bool may_lose_share_state(const RunState& state);
-/// Returns ShareHistory::timer_percent under the faults that the scenario has so far.
-std::int32_t shortest_timer_percent(const Scenario& scenario);
 
 /// Returns how long a drain waits for the next record.
 Duration drain_timeout(const RunState& state, const ShareGroup& spec);

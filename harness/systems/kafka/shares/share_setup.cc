@@ -68,14 +68,6 @@ client::ClientResult<> configure_share_group(Env& env, RunState& state, const Sh
 
 }  // namespace
 
-std::int32_t shortest_timer_percent(const Scenario& scenario) {
-  std::int64_t ppm = 100'000;
-  for (const FaultSpec& fault : scenario.faults) {
-    if (fault.kind == FaultKind::clock_drift) ppm = std::max(ppm, fault.ppm->high);
-  }
-  return static_cast<std::int32_t>(100'000'000 / (1'000'000 + ppm));
-}
-
 bool may_lose_share_state(const RunState& state) {
   return state.topics[metadata::offsets_topic].may_lose_committed;
 }

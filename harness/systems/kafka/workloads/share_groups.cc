@@ -25,12 +25,21 @@
 namespace faultline::harness {
 namespace {
 
+std::int32_t shortest_timer_percent(const Scenario& scenario) {
+  std::int64_t ppm = 100'000;
+  for (const FaultSpec& fault : scenario.faults) {
+    if (fault.kind == FaultKind::clock_drift) ppm = std::max(ppm, fault.ppm->high);
+  }
+  return static_cast<std::int32_t>(100'000'000 / (1'000'000 + ppm));
+}
+
 class ShareGroupsWorkload final : public Workload {
  public:
   explicit ShareGroupsWorkload(ScenarioClients& clients) : Workload(clients) {
     if (state_.spec.share_groups.empty()) return;
     checkers::ShareHistory& history = state_.recorder.shares();
     history.view_lag = state_.traits.has_known_timers ? 100ms : 1000ms;
+    history.timer_percent = shortest_timer_percent(state_.scenario);
     for (const ShareGroup& table : state_.spec.share_groups) {
       ShareLedger& ledger = ledgers_.emplace_back(state_, table);
       for (std::int64_t i = 0; i < table.count; ++i)
@@ -107,12 +116,6 @@ class ShareGroupsWorkload final : public Workload {
     promises.forbids_exhaustion = forbids(state_.scenario, checkers::anomaly::share_exhausted);
     for (const ShareGroup& table : state_.spec.share_groups)
       promises.at_least_once_groups.push_back(table.name);
-  }
-
-  // A step may add a fault at any time.
-  void complete_history(checkers::Guarantees& /*guarantees*/) override {
-    if (ledgers_.empty()) return;
-    state_.run.result.history.shares.timer_percent = shortest_timer_percent(state_.scenario);
   }
 
   void add_metrics(RunResult& result) const override {
