@@ -11,6 +11,7 @@
 #include "harness/real/readiness.h"
 #include "harness/real/real_servers.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/steps/step_reader.h"
 #include "reports/json_text.h"
 #include "runtime/sync.h"
 
@@ -30,7 +31,10 @@ void tell_harness(const nlohmann::ordered_json& message) {
 // A role may have an argument, as in "leader of orders-0", so only the faults name them all.
 Roles roles_in(const Deployment& deployment, const Run& run) {
   Roles roles;
-  for (const FaultSpec& fault : run.scenario.faults) {
+  for (const NodeRole& role : run.topology.roles) {
+    if (!run.scenario.steps.empty() && !role.word.ends_with(" of ")) roles.try_emplace(role.word);
+  }
+  for (const FaultSpec& fault : all_faults_of(run.scenario)) {
     std::vector<std::string> words{fault.node};
     for (const NodeGroups::Group& group : fault.groups.groups)
       std::ranges::move(names_in_list(group.members), std::back_inserter(words));

@@ -74,14 +74,7 @@ class FaultSampler {
     });
   }
 
-  // A swizzle spreads its clogs over its duration, so it needs one.
   void fix_step(FaultSpec& fault) {
-    const FaultInfo& info = info_of(fault.kind);
-    const auto end_with_healing = [](std::optional<Range<Duration>>& time) {
-      if (!time || time->high >= until_healed) time = {until_healed, until_healed};
-    };
-    if (info.lasts && fault.kind != FaultKind::swizzle) end_with_healing(fault.lasts);
-    if (info.restart_after) end_with_healing(fault.restart_after);
     fix_fault(fault, /*is_picked_late=*/topology_.programs.empty() && !is_of_operator(fault.kind));
   }
 

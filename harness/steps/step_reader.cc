@@ -227,6 +227,27 @@ std::optional<FaultSpec> fault_of(const System& system, const ScenarioStep& step
   return read_fault_step(*kind, {ignored, without_step_name(step.arguments), "step"});
 }
 
+std::vector<FaultSpec> all_faults_of(const Scenario& scenario) {
+  std::vector<FaultSpec> faults = scenario.faults;
+  for (const ScenarioStep& step : scenario.steps) {
+    std::optional<FaultSpec> fault = fault_of(*scenario.system, step);
+    if (!fault) continue;
+    last_until_healed(*fault);
+    faults.push_back(*std::move(fault));
+  }
+  return faults;
+}
+
+// A swizzle spreads its clogs over its duration, so it needs one.
+void last_until_healed(FaultSpec& fault) {
+  const auto end_with_healing = [](std::optional<Range<Duration>>& time) {
+    if (!time || time->high >= until_healed) time = {until_healed, until_healed};
+  };
+  const FaultInfo& info = info_of(fault.kind);
+  if (info.lasts && fault.kind != FaultKind::swizzle) end_with_healing(fault.lasts);
+  if (info.restart_after) end_with_healing(fault.restart_after);
+}
+
 void erase_steps(std::vector<ScenarioStep>& steps, std::vector<bool> out) {
   if (steps.empty()) return;
   std::set<std::string> gone;

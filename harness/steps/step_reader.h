@@ -92,6 +92,10 @@ ScenarioStep idle_step();
 std::string name_of(const ScenarioStep& step);
 /// Returns the fault that `step` states, if it is one. Requires: the reader has accepted it.
 std::optional<FaultSpec> fault_of(const System& system, const ScenarioStep& step);
+/// Gives the fault of a step the `for` and the `restart_after` that it does not state.
+void last_until_healed(FaultSpec& fault);
+/// Returns the faults of the scenario, followed by those that its steps state.
+std::vector<FaultSpec> all_faults_of(const Scenario& scenario);
 /// Removes the steps that `out` marks, and those that heal or await them.
 void erase_steps(std::vector<ScenarioStep>& steps, std::vector<bool> out);
 /// Calls `change` for each step that is a fault, and removes those for which it returns false.

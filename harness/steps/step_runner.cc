@@ -1,11 +1,13 @@
 #include "harness/steps/step_runner.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
 
 #include "base/names/printable.h"
+#include "base/text.h"
 #include "harness/scenario/text_values.h"
 
 namespace faultline::harness {
@@ -36,6 +38,10 @@ std::string refusal_of_step(std::size_t index, const ScenarioStep& step, Problem
     text += problem.message;
   }
   return text;
+}
+
+std::string in_one_line(std::string_view text) {
+  return fmt::format("{}", fmt::join(list_items(text, "\n"), " "));
 }
 
 StepOutcome failed_step(std::string why) {
@@ -163,6 +169,7 @@ StepOutcome StepRunner::inject(const ScenarioStep& step, FaultSpec fault) {
   fault.id = fmt::format("{} #{}", text, ++faults_by_text_[text]);
   fault.at.low = fault.at.high = run_->world.now() - run_->began();
   cover(Duration{});
+  last_until_healed(fault);
   sample_step(sampled_, fault);
   add_lists(run_->topology, fault);
 
@@ -212,7 +219,7 @@ void StepRunner::heal(const planned::Heal& healing) {
 void StepRunner::judge(const planned::Reject& rejection) {
   if (rejection.digest == digest()) {
     run_->report({.anomaly = std::string(checkers::anomaly::model_violated),
-                  .sentence = printable(rejection.text)});
+                  .sentence = printable(in_one_line(rejection.text))});
   } else {
     run_->result.exemptions.push_back(
         {"the model", "these are not the outcomes that it has rejected, so run its test again"});

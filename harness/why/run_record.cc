@@ -154,8 +154,10 @@ RecordedRun record_in_this_process(const Scenario& scenario, std::uint64_t seed,
   };
   options.on_injection = [&](const FaultSpec& fault, const std::string& node) {
     const bool is_in_episode = has_episodes(scenario);
+    // Nobody knows yet when the steps will end.
+    const Duration length = scenario.steps.empty() ? scenario.duration : until_healed;
     const Time end = is_in_episode ? after(episode_began, scenario.episodes.length)
-                                   : Time(record.set_up_time + scenario.duration);
+                                   : Time(record.set_up_time + length);
     EventLog(*world, listener)
         .add(fault_event(fault, node, end - world->now(),
                          is_in_episode ? "its episode" : "the workload"));

@@ -11,8 +11,10 @@ namespace faultline::harness {
 BrokerState::BrokerState(Run& of_run)
     : RunState(of_run),
       restores_leaders(restores_preferred_leaders(scenario)),
-      disks_keep_durable(disks_keep_promises(scenario)),
-      has_invariants(spec.checks.invariants && (disks_keep_written || !is_like_kafka(scenario))) {
+      // The faults of steps are not known yet.
+      has_invariants(
+          spec.checks.invariants &&
+          (!is_like_kafka(scenario) || (!may_lose_unsynced(scenario) && scenario.steps.empty()))) {
   run.skips(spec.checks.invariants && !has_invariants,
             "all invariants in runs like Kafka, because a fault may take unsynced data");
   // Conformance tests and real clients expect the usual first values.
@@ -21,7 +23,8 @@ BrokerState::BrokerState(Run& of_run)
 }
 
 bool BrokerState::keeps_acknowledged(const std::string& topic) const {
-  return disks_keep_durable && (syncs(topic) || (disks_keep_written && !auditing));
+  return disks_keep_promises(scenario) &&
+         (syncs(topic) || (!may_lose_unsynced(scenario) && !auditing));
 }
 
 bool BrokerState::keeps_committed(const std::string& topic) const {

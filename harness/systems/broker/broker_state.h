@@ -24,8 +24,7 @@ struct BrokerState final : RunState {
   std::vector<checkers::RecordAt> acknowledged_in(const TopicPartition& partition) const;
 
   // These members never change.
-  const bool restores_leaders;    // See restores_preferred_leaders().
-  const bool disks_keep_durable;  // See disks_keep_promises().
+  const bool restores_leaders;  // See restores_preferred_leaders().
   /// Kafka syncs nothing. So a broker that is like it has them only if no fault loses unsynced
   /// data.
   const bool has_invariants;

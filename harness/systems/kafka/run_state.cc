@@ -35,7 +35,6 @@ RunState::RunState(Run& of_run)
       run(of_run),
       seed(run.seed),
       world(run.world),
-      disks_keep_written(!may_lose_unsynced(scenario)),
       seen_inside(scenario.tolerate, findings_spelled_out) {
   if (spec.cluster.first_brokers == 0) return;
   const std::vector<std::string> brokers = broker_names(scenario);

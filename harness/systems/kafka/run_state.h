@@ -111,7 +111,6 @@ struct RunState : WorkloadState, Deletions {
   Run& run;
   const std::uint64_t seed;
   sim::World& world;
-  const bool disks_keep_written;  // See may_lose_unsynced().
   const TopicTable::Made& made_topics = topics.made();
   // The deployment sets these before any node runs.
   ClusterView* view = nullptr;

@@ -63,13 +63,15 @@ bool may_fork(const Scenario& scenario) {
 }  // namespace
 
 HistoryMonitor::HistoryMonitor(Run& run, Servers running)
-    : run_(run), running_(std::move(running)), may_fork_(may_fork(run.scenario)) {}
+    : run_(run), running_(std::move(running)) {}
 
 void HistoryMonitor::watch(const std::string& server, quorum::Node& node) {
   const auto replaces_disk = [](const FaultSpec& fault) {
     return is_of_operator(fault.kind) || fault.kind == FaultKind::wipe;
   };
-  if (std::ranges::none_of(run_.scenario.faults, replaces_disk)) return;
+  // A step may replace a disk later, and the history must be known by then.
+  if (std::ranges::none_of(run_.scenario.faults, replaces_disk) && run_.scenario.steps.empty())
+    return;
 
   // The entries on the disk were checked when they were appended, or come from a command such as
   // `format`.
@@ -197,7 +199,7 @@ bool HistoryMonitor::diverge(const std::string& one, const std::string& other) c
 }
 
 void HistoryMonitor::tick() {
-  if (run_.skips(may_fork_ || run_.is_beyond_fault_model(),
+  if (run_.skips(may_fork(run_.scenario) || run_.is_beyond_fault_model(),
                  "reports of another history in runs that may really have one"))
     return;
   for (const Server& server : running_()) {

@@ -75,7 +75,6 @@ class HistoryMonitor {
   // These members never change.
   Run& run_;
   const Servers running_;
-  const bool may_fork_;  // Whether the scenario has faults or bugs that can lead to two histories.
 
   // These members change, and exist only in memory.
   std::map<Hash, Link> authentic_;  // The logs that leaders have written.

@@ -41,11 +41,11 @@ std::string_view disk_impact_of(sim::FaultKind kind) {
 
 class EventSources {
  public:
-  EventSources(Duration duration, EventListener listener)
-      : duration_(duration), listener_(std::move(listener)) {}
+  explicit EventSources(EventListener listener) : listener_(std::move(listener)) {}
 
   const TopicNames& topics() const { return topics_; }
-  void begin(Duration set_up_time) { began_ = Time{} + set_up_time; }
+  void begin() { has_begun_ = true; }
+  void end_workload() { is_over_ = true; }
   void reached(const Probe& probe, const std::string& node) const {
     tell_probe(node, probe, tell_);
   }
@@ -85,7 +85,7 @@ class EventSources {
     if (kind != sim::FaultKind::crash && kind != sim::FaultKind::kill) return;
 
     // A power loss after the workload belongs to the final audit.
-    const bool checks = kind == sim::FaultKind::crash && began_ && traced.at >= *began_ + duration_;
+    const bool checks = kind == sim::FaultKind::crash && is_over_;
     partitions_.ended(node, !checks);
     quorum_.ended(node);
     if (checks) {
@@ -123,17 +123,17 @@ class EventSources {
   }
 
   // These members never change.
-  const Duration duration_;
   const EventListener listener_;
   const EventListener tell_ = [this](RunEvent event) {
-    if (!began_) return;
+    if (!has_begun_) return;
     if (checking_ && event.weight == Weight::notable) event.weight = Weight::routine;
     event.at = world_->now();
     listener_(std::move(event));
   };
   // These members change, and exist only in memory.
   sim::World* world_ = nullptr;
-  std::optional<Time> began_;
+  bool has_begun_ = false;  // These two are about the workload.
+  bool is_over_ = false;
   // Whether the final checks have begun. Every run ends with a power loss, followed by elections.
   bool checking_ = false;
   std::size_t faults_seen_ = 0;
@@ -148,7 +148,7 @@ class EventSources {
 reports::Decoder KafkaExplainer::add_event_sources(RunOptions& options,
                                                    const Scenario& sampled) const {
   // The listeners share ownership of the event sources.
-  const auto sources = std::make_shared<EventSources>(sampled.duration, options.on_event);
+  const auto sources = std::make_shared<EventSources>(options.on_event);
   options.on_built = [sources, earlier = options.on_built](sim::World& world,
                                                            Deployment& deployment) {
     if (earlier) earlier(world, deployment);
@@ -156,7 +156,11 @@ reports::Decoder KafkaExplainer::add_event_sources(RunOptions& options,
   };
   options.on_begin = [sources, earlier = options.on_begin](Duration set_up_time) {
     if (earlier) earlier(set_up_time);
-    sources->begin(set_up_time);
+    sources->begin();
+  };
+  options.on_event = [sources, earlier = options.on_event](RunEvent event) {
+    if (event.kind == "phase.heal") sources->end_workload();
+    if (earlier) earlier(std::move(event));
   };
   options.on_probe = [sources](Duration, const Probe& probe, const std::string& node) {
     sources->reached(probe, node);

@@ -91,7 +91,7 @@ void ProtocolView::run(Env& env) {
     polls.spawn("observer", [this, &env, id = state_.id_of(broker)] { poll_broker(env, id); });
   if (lists(ApiKey::describe_quorum, {}))
     polls.spawn("observer", [this, &env] { poll_controller(env); });
-  if (has_target(Target::Kind::group_coordinator) ||
+  if (!state_.scenario.steps.empty() || has_target(Target::Kind::group_coordinator) ||
       has_target(Target::Kind::transaction_coordinator))
     polls.spawn("observer", [this, &env] { poll_coordinators(env); });
   polls.join();

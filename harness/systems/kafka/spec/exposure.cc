@@ -7,6 +7,7 @@
 #include "broker/config/kafka_keys.h"
 #include "broker/config/topic_config.h"
 #include "harness/faults/topology.h"
+#include "harness/steps/step_reader.h"
 #include "harness/system.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/targets.h"
@@ -71,7 +72,7 @@ Exposure::Exposure(const Scenario& scenario)
 
 void Exposure::add_faults() {
   const Topology topology = topology_of(scenario_);
-  for (const FaultSpec& fault : scenario_.faults)
+  for (const FaultSpec& fault : all_faults_of(scenario_))
     faults_.push_back(possible_fault(scenario_, topology, fault.kind, fault));
   for (const auto& [name, family] : scenario_.chaos.families) {
     if (const std::optional<FaultKind> kind = family_kind(name, family))

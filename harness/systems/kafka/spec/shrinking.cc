@@ -11,6 +11,7 @@
 
 #include "checkers/rules.h"
 #include "harness/faults/words.h"
+#include "harness/steps/step_reader.h"
 #include "harness/systems/kafka/spec/targets.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/system.h"
@@ -184,7 +185,7 @@ std::int64_t promised_copies(const Scenario& scenario, const Topic& topic) {
 
 // Returns whether a fault removes acknowledged records of the topic from a disk.
 bool is_endangered(const Scenario& scenario, const Topic& topic) {
-  return std::ranges::any_of(scenario.faults, [&](const FaultSpec& fault) {
+  return std::ranges::any_of(all_faults_of(scenario), [&](const FaultSpec& fault) {
     return endangers_data(scenario, fault.kind, fault) ||
            (fault.kind == FaultKind::power_loss && !syncs(scenario, topic.name));
   });

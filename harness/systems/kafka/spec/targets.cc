@@ -61,6 +61,14 @@ bool has_wrong_clocks(const Scenario& scenario) {
   });
 }
 
+std::int32_t shortest_timer_percent(const Scenario& scenario) {
+  std::int64_t ppm = 100'000;
+  for (const FaultSpec& fault : scenario.faults) {
+    if (fault.kind == FaultKind::clock_drift) ppm = std::max(ppm, fault.ppm->high);
+  }
+  return static_cast<std::int32_t>(100'000'000 / (1'000'000 + ppm));
+}
+
 bool metadata_keep_promises(const Scenario& scenario) {
   return none_breaks_promises(scenario, FaultKind::latent_sector_error);
 }

@@ -58,6 +58,8 @@ bool may_lose_unsynced(FaultKind kind);
 bool disks_keep_promises(const Scenario& scenario);
 /// Returns whether a fault of the scenario makes a wall clock wrong.
 bool has_wrong_clocks(const Scenario& scenario);
+/// Returns the share of its length for which a timer lasts on the fastest clock.
+std::int32_t shortest_timer_percent(const Scenario& scenario);
 /// Like disks_keep_promises(), for the metadata log, which detects corruption by its checksums.
 bool metadata_keep_promises(const Scenario& scenario);
 

@@ -7,10 +7,15 @@
 namespace faultline::harness {
 
 const ResolvedTopic& TopicTable::operator[](std::string_view topic) const {
+  const auto resolve = [this](std::string_view name) {
+    const auto made = made_.find(name);
+    return resolve_topic(scenario_, name, made == made_.end() ? nullptr : &made->second);
+  };
+  if (std::exchange(known_faults_, scenario_.faults.size()) != scenario_.faults.size()) {
+    for (auto& [name, resolved] : resolved_) resolved = resolve(name);
+  }
   if (const auto known = resolved_.find(topic); known != resolved_.end()) return known->second;
-  const auto made = made_.find(topic);
-  const MadeSettings* const settings = made == made_.end() ? nullptr : &made->second;
-  return resolved_[std::string(topic)] = resolve_topic(scenario_, topic, settings);
+  return resolved_[std::string(topic)] = resolve(topic);
 }
 
 const std::vector<TopicPartition>& TopicTable::partitions_of(

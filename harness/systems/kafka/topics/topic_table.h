@@ -43,6 +43,7 @@ class TopicTable {
   const Scenario& scenario_;
   Made made_;
   std::map<std::string, std::int32_t> grown_to_;
+  mutable std::size_t known_faults_ = 0;  // Steps add faults during the run.
   mutable std::map<std::string, ResolvedTopic, std::less<>> resolved_;
   mutable std::map<std::vector<std::string>, std::vector<TopicPartition>> partitions_;
 };

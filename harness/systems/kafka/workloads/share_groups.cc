@@ -25,21 +25,12 @@
 namespace faultline::harness {
 namespace {
 
-std::int32_t shortest_timer_percent(const Scenario& scenario) {
-  std::int64_t ppm = 100'000;
-  for (const FaultSpec& fault : scenario.faults) {
-    if (fault.kind == FaultKind::clock_drift) ppm = std::max(ppm, fault.ppm->high);
-  }
-  return static_cast<std::int32_t>(100'000'000 / (1'000'000 + ppm));
-}
-
 class ShareGroupsWorkload final : public Workload {
  public:
   explicit ShareGroupsWorkload(ScenarioClients& clients) : Workload(clients) {
     if (state_.spec.share_groups.empty()) return;
     checkers::ShareHistory& history = state_.recorder.shares();
     history.view_lag = state_.traits.has_known_timers ? 100ms : 1000ms;
-    history.timer_percent = shortest_timer_percent(state_.scenario);
     for (const ShareGroup& table : state_.spec.share_groups) {
       ShareLedger& ledger = ledgers_.emplace_back(state_, table);
       for (std::int64_t i = 0; i < table.count; ++i)
@@ -93,6 +84,7 @@ class ShareGroupsWorkload final : public Workload {
   bool outlasts_final_reads() const override { return true; }
 
   std::optional<Time> finish(Time deadline) override {
+    state_.recorder.shares().timer_percent = shortest_timer_percent(state_.scenario);
     if (ledgers_.empty()) return deadline;
     Duration longest{};
     for (ShareLedger& ledger : ledgers_) {

@@ -170,7 +170,7 @@ std::vector<checkers::Finding> ShareMonitor::check_handover(const share::Observa
   // The leader's lease tolerates clocks whose rates differ by less than a factor of 2.
   constexpr std::int32_t timer_percent_min = 76;
   const bool must_have_stopped = watch.replaced_at(seen.leader_epoch) != no_deadline &&
-                                 state_.recorder.shares().timer_percent >= timer_percent_min;
+                                 shortest_timer_percent(state_.scenario) >= timer_percent_min;
   return watch.delivered(seen.leader_epoch, seen.acquired.front().first_offset,
                          must_have_stopped ? earliest_open_fetch(seen) : Time::min());
 }

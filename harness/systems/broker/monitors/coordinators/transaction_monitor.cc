@@ -20,8 +20,7 @@ RunningReplica acting_leader(RunningServers servers, const metadata::PartitionRe
 
 }  // namespace
 
-TransactionMonitor::TransactionMonitor(WatchedCluster& cluster)
-    : Monitor(cluster), trusts_clocks_(!has_wrong_clocks(state_.scenario)) {}
+TransactionMonitor::TransactionMonitor(WatchedCluster& cluster) : Monitor(cluster) {}
 
 void TransactionMonitor::tick(RunningServers servers) {
   const metadata::ClusterImage* image = newest_image(servers);
@@ -70,7 +69,7 @@ bool TransactionMonitor::read_coordinators(
       if (known.state != transaction::State::ongoing && !known.is_prepared()) continue;
       coordinated.push_back({id, known.producer.id, known.started_ms, known.timeout_ms * 1ms,
                              known.is_prepared(), known.partitions,
-                             trusts_clocks_ ? -1 : record.leader_epoch});
+                             has_wrong_clocks(state_.scenario) ? record.leader_epoch : -1});
     }
   }
   return true;

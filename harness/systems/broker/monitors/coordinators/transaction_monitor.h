@@ -26,7 +26,6 @@ class TransactionMonitor final : public Monitor {
                          std::vector<checkers::CoordinatedTransaction>& coordinated) const;
   bool is_stable() const;
 
-  const bool trusts_clocks_;
   ChangedPartitions changes_{cluster_};
   std::map<TopicIdPartition, std::vector<checkers::OpenTransaction>> open_;  // None is empty.
   std::set<TopicIdPartition> incomplete_;  // These lack a leader, or a replica that is in sync.

@@ -239,7 +239,7 @@ bool CommitMonitor::is_exempt(const Watched& watched) const {
   const bool may_have_lost = views_.elected_uncleanly().contains(partition) ||
                              decisions_.elected_uncleanly().contains(partition) ||
                              (decisions_.has_gaps() && watched.settings.allows_unclean_election);
-  return state_.run.skips(!state_.disks_keep_durable,
+  return state_.run.skips(!disks_keep_promises(state_.scenario),
                           "committed records in runs whose faults may destroy the last copy") ||
          (!watched.settings.syncs && is_unsynced(state_, watched.name().topic)) ||
          state_.run.skips(
@@ -277,7 +277,7 @@ bool CommitMonitor::check_replicas(Watched& watched, std::span<const RunningRepl
 }
 
 bool CommitMonitor::check_minimum(const Watched& watched, std::span<const RunningReplica> running) {
-  if (!state_.disks_keep_durable) return false;  // is_exempt() has counted that.
+  if (!disks_keep_promises(state_.scenario)) return false;  // is_exempt() has counted that.
   if (state_.run.skips(!minimum_is_fixed_,
                        "watermarks in runs that change min.insync.replicas, because a leader "
                        "learns of that late"))

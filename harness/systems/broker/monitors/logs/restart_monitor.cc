@@ -19,7 +19,7 @@ RestartMonitor::RestartMonitor(WatchedCluster& cluster, const MovedReplicas& mov
 
 void RestartMonitor::before_end(const BrokerHost& /*host*/, const Broker& broker) {
   if (!broker.config().has_broker_role()) return;
-  if (state_.run.skips(!state_.disks_keep_durable,
+  if (state_.run.skips(!disks_keep_promises(state_.scenario),
                        "restarts in runs whose faults may destroy durable records"))
     return;
   std::map<TopicIdPartition, Ended>& logs = ended_[broker.node_id()];

@@ -28,10 +28,7 @@ checkers::BrokerView view_of(const metadata::BrokerRecord& record) {
 
 DecisionMonitor::DecisionMonitor(WatchedCluster& cluster, const ViewMonitor& views,
                                  MovedReplicas& moved)
-    : Monitor(cluster),
-      views_(views),
-      moved_(moved),
-      is_enabled_(metadata_keep_promises(state_.scenario)) {
+    : Monitor(cluster), views_(views), moved_(moved) {
   subscribe<MemberProposed>([this](const BrokerHost&, const MemberProposed& member) {
     vouched_for_.emplace(partition_in(member.directory), member.partition_epoch,
                          member.broker_epoch);
@@ -47,8 +44,10 @@ void DecisionMonitor::spot_check(RunningServers servers) {
 
 void DecisionMonitor::look(RunningServers servers) {
   views_as_of_ = views_.applied();
+  const bool is_exempt = !metadata_keep_promises(state_.scenario);
+  has_gaps_ = has_gaps_ || is_exempt;
   if (state_.run.skips(
-          !is_enabled_,
+          is_exempt,
           "the controller's decisions in runs whose faults may destroy the quorum's log"))
     return;
   const raft::Core* furthest = nullptr;

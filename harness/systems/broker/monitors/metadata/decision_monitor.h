@@ -47,13 +47,12 @@ class DecisionMonitor final : public Monitor {
   const ViewMonitor& views_;
   MovedReplicas& moved_;
   /// Whether the checks apply to this scenario.
-  const bool is_enabled_;
   ReplicaTable::Changes changes_{cluster_.replicas()};
   std::int64_t views_as_of_ = -1;  // ViewMonitor::applied() at the last look.
   metadata::ClusterImage image_;
   raft::Index last_;  // The last entry that was applied to `image_`.
   bool started_ = false;
-  bool has_gaps_ = !is_enabled_;
+  bool has_gaps_ = false;
   checkers::DecisionWatch watch_;
   checkers::DecisionWatch::Brokers brokers_;  // The current state of the brokers.
   /// The state of the brokers before the current entry.
