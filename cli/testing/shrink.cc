@@ -19,6 +19,7 @@
 #include "cli/testing/why.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
+#include "harness/faults/words.h"
 #include "harness/report/replay.h"
 #include "harness/scenario/document.h"
 #include "harness/scenario/scenario_file.h"
@@ -131,11 +132,19 @@ std::string shrunk_text(const ShrunkFile& result) {
                        shrunk.impact.any() ? impact_text(shrunk.impact) : "none");
   }
 
-  text += fmt::format("{}: {} of {} faults are left after {} runs, {:.1f} s{}\n\n{}",
-                      failure_text(shrunk), shrunk.scenario.faults.size(), shrunk.faults_before,
-                      shrunk.runs, result.seconds, shrunk.minimal ? "" : "; stopped before the end",
-                      needs_text(shrunk));
-  if (shrunk.minimal) {
+  std::vector<std::string> left;
+  if (const auto steps = std::ssize(shrunk.scenario.steps); steps > 0)
+    left.push_back(counted(steps, "step"));
+  if (left.empty() || shrunk.faults_before > 0)
+    left.push_back(
+        fmt::format("{} of {} faults", shrunk.scenario.faults.size(), shrunk.faults_before));
+  const bool is_one = shrunk.scenario.steps.size() == 1 && left.size() == 1;
+  text += fmt::format("{}: {} {} left after {} runs, {:.1f} s{}\n\n{}", failure_text(shrunk),
+                      harness::listed(left), is_one ? "is" : "are", shrunk.runs, result.seconds,
+                      shrunk.minimal ? "" : "; stopped before the end", needs_text(shrunk));
+  if (shrunk.rule == checkers::anomaly::model_violated) {
+    text += "The model may rest on any step or setting, so only its own test can remove those.\n";
+  } else if (shrunk.minimal) {
     text +=
         fmt::format("Without any one of them it does not fail with {}.\n",
                     shrunk.tries == 1 ? "that seed" : fmt::format("any of {} seeds", shrunk.tries));
@@ -155,6 +164,7 @@ nlohmann::ordered_json shrunk_json(const ShrunkFile& result) {
   json["needs"] = shrunk.needs;
   json["faults_before"] = shrunk.faults_before;
   json["faults"] = shrunk.scenario.faults.size();
+  if (!shrunk.scenario.steps.empty()) json["steps"] = shrunk.scenario.steps.size();
   json["runs"] = shrunk.runs;
   json["seeds_tried"] = shrunk.tries;
   json["wall_seconds"] = result.seconds;

@@ -8,6 +8,7 @@
 namespace faultline::harness {
 
 void arm_watchdog(Duration limit) {
+  limit = std::max<Duration>(limit, 1ms);  // A limit of 0 would switch the timer off.
   const itimerval timer{.it_interval = {},
                         .it_value = {.tv_sec = limit / 1s, .tv_usec = limit % 1s / 1us}};
   ::setitimer(ITIMER_VIRTUAL, &timer, nullptr);

@@ -6,6 +6,7 @@
 
 #include "harness/faults/words.h"
 #include "harness/run/run.h"
+#include "harness/steps/step_reader.h"
 
 namespace faultline::harness {
 namespace {
@@ -60,6 +61,9 @@ std::vector<std::string> needs_of(const harness::Scenario& scenario) {
   const Topology topology = topology_of(scenario);
   std::vector<std::string> needs;
   for (const FaultSpec& fault : scenario.faults) needs.push_back(fault_text(topology, fault));
+  for (const ScenarioStep& step : scenario.steps) {
+    if (step != idle_step() && !is_rejection(step)) needs.push_back("step " + step_text(step));
+  }
   for (const Setting& setting : settings_of(scenario))
     needs.push_back(setting_text(*scenario.system, setting));
   for (std::string& need : scenario.system->shrinking().needs(scenario))

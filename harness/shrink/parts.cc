@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/scenario/scenario_file.h"
+#include "harness/steps/step_reader.h"
 
 namespace faultline::harness {
 namespace {
@@ -21,6 +22,13 @@ Scenario without_faults(Scenario scenario, const std::vector<bool>& out) {
   std::vector<bool> goes(out.size());
   for (std::size_t i = 0; i < out.size(); ++i) goes[order[i]] = out[i];
   erase_marked(scenario.faults, goes);
+  return scenario;
+}
+
+std::size_t count_steps(const Scenario& scenario) { return scenario.steps.size(); }
+
+Scenario without_steps(Scenario scenario, const std::vector<bool>& out) {
+  erase_steps(scenario.steps, out);
   return scenario;
 }
 
@@ -106,6 +114,7 @@ Scenario without_properties(Scenario scenario, const std::vector<bool>& out) {
 
 std::vector<Division> divisions_of(const System& system) {
   std::vector<Division> all{{"faults", count_faults, without_faults},
+                            {"steps", count_steps, without_steps},
                             {"settings", count_settings, without_settings}};
   for (const Division& own : system.shrinking().divisions()) all.push_back(own);
   all.push_back({"properties", count_properties, without_properties});

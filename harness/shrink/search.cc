@@ -38,7 +38,18 @@ constexpr std::size_t many_faults = 4;
 constexpr std::size_t last_faults = 8;
 constexpr std::uint64_t walk_seeds = 10'000;
 
+// A model may rest its expectation on any step and any setting, so only its test can remove those.
+bool is_same_for_model(Scenario smaller, const Scenario& scenario) {
+  smaller.faults = scenario.faults;
+  smaller.branches = scenario.branches;
+  smaller.properties = scenario.properties;
+  smaller.duration = scenario.duration;
+  return smaller == scenario;
+}
+
 bool is_allowed(const Scenario& smaller, const Scenario& scenario, std::string_view rule = {}) {
+  if (rule == checkers::anomaly::model_violated && !is_same_for_model(smaller, scenario))
+    return false;
   return harness::problems_of(smaller).empty() &&
          scenario.system->shrinking().may_shrink_to(smaller, scenario, rule);
 }
@@ -64,6 +75,7 @@ class Search {
     remove_faults_coarsely(first_, options_.unfired, std::bind_front(&Search::step, this));
     options_.on_coarse_end();
 
+    if (!first_.steps.empty()) leave_out(*find_division(divisions_, "steps"));
     end_sooner();
     begin_later();
     leave_out_faults();
@@ -192,6 +204,7 @@ class Search {
 
   // Cuts off the workload after the failure, which does not change any earlier event.
   void end_sooner() {
+    if (!has_own_duration(best_.scenario)) return;
     begin_stage("the end of the workload", most_tries_for_times);
     while (true) {
       std::vector<Scenario> sooner;

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "base/check.h"
+#include "harness/scenario/text_values.h"
 
 namespace faultline::harness {
 namespace {
@@ -28,8 +29,9 @@ void change_times(harness::Scenario& scenario, Change change) {
     now += change(pause);
     fault.at = {now, now};
   }
-  scenario.duration =
-      std::max<Duration>(now + change(scenario.duration - before), shortest_duration);
+  if (has_own_duration(scenario))
+    scenario.duration =
+        std::max<Duration>(now + change(scenario.duration - before), shortest_duration);
 
   for (harness::FaultSpec& fault : scenario.faults) {
     for (const auto member : stated_times) {
@@ -37,6 +39,14 @@ void change_times(harness::Scenario& scenario, Change change) {
       if (!time) continue;
       const Duration changed = change(time->low);
       time = {changed, changed};
+    }
+  }
+
+  for (ScenarioStep& step : scenario.steps) {
+    for (const std::string_view key : {"for", "restart_after"}) {
+      Node* stated = step.arguments.find(key);
+      const std::optional<Duration> time = stated ? parse_duration(stated->text) : std::nullopt;
+      if (time) stated->text = format_duration(change(*time));
     }
   }
 }

@@ -11,6 +11,11 @@
 
 namespace faultline::harness {
 
+/// Steps decide how long their workload lasts, so `duration` then only bounds the times of faults.
+inline bool has_own_duration(const Scenario& scenario) {
+  return scenario.steps.empty() || !scenario.faults.empty();
+}
+
 /// Returns the pause before each fault and after the last one. These are followed by the faults'
 /// own time parameters, such as their duration and restart delay.
 /// Requires: `scenario` was sampled (harness/scenario/sampling.h).

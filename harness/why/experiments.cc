@@ -104,8 +104,8 @@ CurvePlan curve_plan(const harness::Scenario& sampled, const std::vector<reports
   for (const reports::Cause& cause : chain) {
     if (cause.kind == reports::Cause::Kind::fault) plan.injection_times.push_back(cause.at);
   }
-  // The time of a fault in an episode counts from a moment that only the run knows.
-  if (has_episodes(sampled)) plan.faults_until = plan.end;
+  // The time of a fault in an episode or a step counts from a moment that only the run knows.
+  if (has_episodes(sampled) || !sampled.steps.empty()) plan.faults_until = plan.end;
   const Topology topology = topology_of(sampled);
   for (const harness::FaultSpec& fault : sampled.faults) {
     plan.faults_until = std::max(
@@ -145,6 +145,11 @@ reports::Explanation explain(const Scenario& sampled, std::uint64_t seed, const 
   }
   explanation.chain = causal_chain(record.events, violation, {}, needed);
   if (budget <= Duration{}) return explanation;
+  // Any change of an outcome ends a model's finding, so each part would seem necessary.
+  if (signature.rule == checkers::anomaly::model_violated) {
+    explanation.complete = true;
+    return explanation;
+  }
 
   Experiments experiments(signature, seed, options);
   experiments.begin_stage("running branches", started + budget / 2);

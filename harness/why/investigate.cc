@@ -69,11 +69,14 @@ std::string shrunk_origin(const Failure& found, const Shrunk& shrunk) {
   const std::string source = fmt::format("seed {} of {}", found.seed, found.scenario.name);
   if (!has_removed_anything(found, shrunk))
     return fmt::format("From {}{}.", source, shrunk.minimal ? ", which needs all its parts" : "");
-  const std::size_t left = shrunk.scenario.faults.size();
+  std::vector<std::string> left;
+  const auto add = [&](std::size_t now, std::size_t before, std::string_view what) {
+    if (now < before) left.push_back(fmt::format("{} of {} {}", now, before, what));
+  };
+  add(shrunk.scenario.steps.size(), found.scenario.steps.size(), "steps");
+  add(shrunk.scenario.faults.size(), shrunk.faults_before, "faults");
   return fmt::format("Shrunk from {}{}{}.", source,
-                     left < shrunk.faults_before
-                         ? fmt::format(": {} of {} faults are left", left, shrunk.faults_before)
-                         : "",
+                     left.empty() ? "" : ": " + listed(left) + " are left",
                      shrunk.minimal ? "" : "; `faultline shrink` may remove more");
 }
 

@@ -7,6 +7,7 @@
 #include "harness/scenario/scenario_file.h"
 #include "harness/shrink/needs.h"
 #include "harness/shrink/parts.h"
+#include "harness/steps/step_reader.h"
 
 namespace faultline::harness {
 namespace {
@@ -21,6 +22,9 @@ class PartRemover {
     const Topology topology = topology_of(scenario);
     for (const FaultSpec& fault : scenario.faults)
       add(fault_text(topology, fault)).fault_id = fault.id;
+    for (const ScenarioStep& step : scenario.steps)
+      add(item_path("step", parts_.size() - scenario.faults.size()) + ": " + step_text(step));
+    first_setting_ = parts_.size();
     for (const Setting& setting : settings_of(scenario))
       add(setting_text(*scenario.system, setting));
     first_client_ = parts_.size();
@@ -84,9 +88,9 @@ class PartRemover {
       return marked;
     };
 
-    harness::Scenario smaller =
-        find_division(divisions_, "settings")
-            ->without(scenario_, marks(scenario_.faults.size(), first_client_));
+    harness::Scenario smaller = find_division(divisions_, "settings")
+                                    ->without(scenario_, marks(first_setting_, first_client_));
+    erase_steps(smaller.steps, marks(scenario_.faults.size(), first_setting_));
     smaller.faults.clear();
     for (std::size_t part = 0; part < scenario_.faults.size(); ++part) {
       if (!out.contains(part)) smaller.faults.push_back(scenario_.faults[part]);
@@ -142,8 +146,9 @@ class PartRemover {
   const std::uint32_t batch_;
   const MeasureOdds& measure_;
   reports::Odds whole_;
-  // The faults, followed by the settings and the clients.
+  // The faults, followed by the steps, the settings and the clients.
   std::vector<reports::PartExperiment> parts_;
+  std::size_t first_setting_ = 0;
   std::size_t first_client_ = 0;
 };
 
