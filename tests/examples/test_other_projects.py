@@ -53,6 +53,20 @@ def test_a_property_of_another_project_finds_its_failure(folder):
     faultline(program=["build/tickets_test"])
 
 
+def test_the_machines_of_another_project_pass_and_find_their_bugs(folder):
+    build_with_installed_package("properties", folder)
+    seeded = {"variables": {"RC_PARAMS": "seed=1"}}
+    for machine, bug in ("log_machine", "kafka-0.8"), ("queue_machine", "ack-before-sync"):
+        program = [f"build/{machine}"]
+        assert "holds for 100 examples" in faultline(program=program, **seeded).stdout
+        assert not (folder / "out").exists()
+        failure = faultline(bug, program=program, status=1, **seeded).stdout
+        assert len(failure.splitlines()) <= 10, failure
+        runner = {"program": program} if machine == "queue_machine" else {}
+        assert "matches the report" in faultline("run", "out", status=1, **runner).stdout
+        shutil.rmtree("out")
+
+
 def test_a_system_of_another_project_runs(folder):
     build_with_installed_package("primary_backup", folder)
     faultline("run", "mine/faults.toml", "--seeds", "1..20", program=["build/primary_backup"])
