@@ -11,6 +11,7 @@
 #include "broker/protocol/api.h"
 #include "checkers/rules.h"
 #include "harness/faults/fault_kind.h"
+#include "harness/steps/step_reader.h"
 #include "harness/system.h"
 #include "harness/systems/broker/assess/settings.h"
 #include "harness/systems/broker/assess/standard_faults.h"
@@ -71,6 +72,21 @@ TableJson key_row(const harness::KeyDescription& key) {
           {"default", stated_value(key.default_value)}};
 }
 
+TableJson step_rows(const std::vector<const harness::StepKind*>& kinds) {
+  TableJson rows = TableJson::array();
+  for (const harness::StepKind* kind : kinds) {
+    harness::Spec arguments = kind->arguments();
+    harness::Fields fields;
+    arguments.add_to(fields);
+    std::vector<harness::KeyDescription> keys;
+    fields.describe_keys("", keys);
+    TableJson row{{"name", kind->name}, {"meaning", kind->meaning}, {"keys", TableJson::array()}};
+    for (const harness::KeyDescription& key : keys) row["keys"].push_back(key_row(key));
+    rows.push_back(std::move(row));
+  }
+  return rows;
+}
+
 TableJson system_table(const harness::System& system) {
   harness::Scenario scenario(system);
   std::vector<harness::KeyDescription> keys;
@@ -79,6 +95,7 @@ TableJson system_table(const harness::System& system) {
   TableJson table{{"name", system.catalog().name}};
   for (const char* list : {"keys", "bugs", "probes"}) table[list] = TableJson::array();
   for (const harness::KeyDescription& key : keys) table["keys"].push_back(key_row(key));
+  table["steps"] = step_rows(system.step_kinds());
   for (const Bug* bug : system.catalog().bugs)
     table["bugs"].push_back({{"name", bug->name}, {"mistake", bug->mistake}, {"rule", bug->rule}});
   for (const Probe* probe : system.catalog().probes)
@@ -164,6 +181,7 @@ std::string reference_tables(const CommandDescription& program,
                              std::span<const harness::System* const> systems) {
   TableJson tables{{"commands", command_table(program)}};
   for (const harness::System* system : systems) tables["systems"].push_back(system_table(*system));
+  tables["steps"] = step_rows(harness::common_step_kinds());
   for (const harness::FaultInfo& fault : harness::fault_infos())
     tables["faults"].push_back(fault_row(fault));
   for (const checkers::Rule& rule : checkers::all_rules()) {

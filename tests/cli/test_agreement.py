@@ -21,6 +21,7 @@ from support.program import FAULTLINE, TIMEOUT, faultline
 TABLES = pathlib.Path(__file__).parent / "agreement"
 WITHOUT_VERDICT = {
     "init",
+    "drive",  # Its verdicts are in its responses: test_steps.py.
     "debug",
     "doctor",
     "report",

@@ -314,6 +314,8 @@ def scenarios_and_reports(session):
     checked = "--set", 'property=[{command="echo $SHELL_TOKEN $SHELL_URL"}]'
     for world in "--no-shrink", "--real":
         run("run", session.write("own.toml", OWN_BROKER), *checked, world, "--out=out", status=1)
+    driven = {"start": {"scenario": OWN_BROKER}}, {"finish": {"out": "driven"}}
+    run("drive", *checked, input="".join(json.dumps(one) + "\n" for one in driven), status=0)
     run("check", "h.jsonl", "--model=set", "--out=checked")
     run("convert", "h.jsonl", "--to=edn", "--about=set")
     for words in "known-bugs --list", "hunt list profiles", "doctor", "help", "reference manual .":
@@ -378,7 +380,7 @@ EXERCISES = {
     broker_and_its_directory: {"broker", "format", "key", "salvage", "recover", "stray"},
     zookeeper_and_its_client: {"zookeeper", "znode"},
     scenarios_and_reports: {"run", "why", "shrink", "report", "hunt", "conformance", "check"}
-    | {"convert", "known-bugs", "doctor", "help", "reference"},
+    | {"convert", "drive", "known-bugs", "doctor", "help", "reference"},
     applications: {"init", "app", "debug"},
 }
 

@@ -24,6 +24,7 @@ def generate(root: Path, program: Path) -> dict[str, str]:
         "commands.md": command_pages.commands_page(tables["commands"]),
         "scenario-keys.md": scenario_pages.scenario_keys_page(tables["systems"]),
         "faults.md": scenario_pages.faults_page(tables["faults"]),
+        "step-kinds.md": scenario_pages.step_kinds_page(tables["steps"], tables["systems"]),
         "probes.md": scenario_pages.probes_page(tables["systems"]),
         "findings.md": scenario_pages.findings_page(tables["findings"]),
         "known-bugs.md": scenario_pages.known_bugs_page(tables["systems"]),

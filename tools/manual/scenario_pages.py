@@ -98,6 +98,33 @@ def scenario_keys_page(systems: list[Json]) -> str:
     )
 
 
+def step_key(key: Json) -> str:
+    default = default_of(key)
+    words = f" ({codes(key['words'])})" if key["words"] else ""
+    if default.startswith("`"):
+        return code(f"{key['path']} = {key['default']}") + words
+    return (f"**{code(key['path'])}**" if default else code(key["path"])) + words
+
+
+def step_kinds_page(common: list[Json], systems: list[Json]) -> str:
+    groups = {"Every system": common}
+    groups |= {f'`system = "{one["name"]}"`': one["steps"] for one in systems if one["steps"]}
+    blocks = []
+    for title, kinds in groups.items():
+        rows = [
+            [code(kind["name"]), ", ".join(map(step_key, kind["keys"])), kind["meaning"]]
+            for kind in kinds
+        ]
+        blocks += [f"## {title}", table(["do", "keys and defaults", "what it does"], rows)]
+    return page(
+        "Kinds of steps",
+        "the declarations that also read the steps",
+        "[Steps](../steps.md) has their common rules. [Each fault](faults.md) is a step too. "
+        "Keys in bold are required.",
+        *blocks,
+    )
+
+
 def faults_page(faults: list[Json]) -> str:
     blocks = []
     for group, title in FAULT_GROUPS.items():

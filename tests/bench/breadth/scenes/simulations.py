@@ -1,5 +1,6 @@
 """The commands and the libraries that simulate, and the commands that print the reference."""
 
+import json
 from dataclasses import replace
 
 from bench.breadth.rows import Row, Scene, nothing
@@ -45,6 +46,16 @@ def short_hunts(stage):
     for shard in range(1, stage["shards"] + 1):
         stage.run(f"hunt --focus healthy.toml --runs 1 --shard {shard}/{{shards}} {SEEDED}")
     stage["folders"] = " ".join(f"hunt-{shard + 1}" for shard in range(stage["shards"]))
+
+
+def driven_examples(stage):
+    cluster = 'cluster.brokers = 3\ntopic = [{ name = "t" }]\nproducer = [{ name = "p" }]'
+    send = {"step": {"do": "send", "client": "p", "topic": "t"}}
+    requests = []
+    for example in range(stage["examples"]):
+        start = {"start": {"scenario": cluster, "seed": stage["seed"] + example}}
+        requests += [start, *[send] * stage["steps"], {"finish": {}}]
+    stage.write("requests.jsonl", "".join(json.dumps(one) + "\n" for one in requests))
 
 
 def seed_range(stage):
@@ -105,6 +116,11 @@ SCENES = [
             Row("why", "loss.toml --no-shrink --branches 1 --out why " + SEEDED, "cut off"),
         ],
         least={"seconds": 4},
+    ),
+    every_size(
+        {"examples": 5, "steps": 20},
+        driven_examples,
+        [Row("drive", "", '"headline":"valid', times="examples", stdin="requests.jsonl")],
     ),
     every_size(
         {"runs": 2},
