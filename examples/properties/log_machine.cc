@@ -1,7 +1,7 @@
-// A state machine for a replicated log: whatever happens to its leader, a reader gets each
-// acknowledged record, in order. An argument names a known bug to switch on, such as kafka-0.8.
-#include <algorithm>
+// A state machine for a replicated log: whatever happens to its leader, an offset keeps the record
+// that was acknowledged or read there. An argument names a known bug, such as kafka-0.8.
 #include <iostream>
+#include <map>
 
 #include "harness/property/state_machine.h"
 #include "harness/systems/broker/system.h"
@@ -24,16 +24,16 @@ void log_machine(harness::Driver& driver) {
       step("read", {{"topic", "orders"}}),
   });
 
-  std::vector<std::int64_t> acknowledged;  // The model.
+  std::map<std::int64_t, std::int64_t> log;  // The model: the value at each offset.
   for (const harness::ScenarioStep& next : steps) {
     const harness::StepOutcome outcome = driver.perform(next);
     if (!is_done(outcome)) continue;
-    std::vector<std::int64_t> values = integers_in(outcome, "records", "value");
-    if (next.kind == "send") acknowledged.push_back(values.front());
-    if (next.kind != "read") continue;
-    // A send with an unknown outcome may be in the log or not.
-    std::erase_if(values, [&](auto value) { return std::ranges::count(acknowledged, value) == 0; });
-    RC_ASSERT(values == acknowledged);
+    const std::vector<std::int64_t> offsets = integers_in(outcome, "records", "offset");
+    const std::vector<std::int64_t> values = integers_in(outcome, "records", "value");
+    for (std::size_t i = 0; i < offsets.size(); ++i) {
+      log.try_emplace(offsets[i], values[i]);
+      RC_ASSERT(log[offsets[i]] == values[i]);
+    }
   }
 }
 

@@ -10,9 +10,13 @@
 // This file is header-only, so only the tests that include it depend on RapidCheck.
 #pragma once
 
+// RapidCheck's templates use std::aligned_storage, which C++23 deprecates.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
 #include <rapidcheck.h>
 #include <rapidcheck/detail/TestListenerAdapter.h>
 #include <rapidcheck/state.h>
+#pragma GCC diagnostic pop
 
 #include <exception>
 #include <ostream>
