@@ -43,8 +43,10 @@ bool MachineExamples::passes(std::uint64_t seed,
   // Many examples are too short to prove anything, and a loss may be what the scenario expects.
   std::vector<checkers::Finding>& findings = run.result.findings;
   std::erase_if(findings, [&](const checkers::Finding& finding) {
-    return (has_begun && finding.anomaly == checkers::anomaly::vacuous) ||
-           scenario_.expect.names(finding.anomaly) || (failed_ && finding.anomaly != failed_->rule);
+    const bool proves_nothing = finding.anomaly == checkers::anomaly::vacuous ||
+                                finding.anomaly == checkers::anomaly::not_checked;
+    return (has_begun && proves_nothing) || scenario_.expect.names(finding.anomaly) ||
+           (failed_ && finding.anomaly != failed_->rule);
   });
   if (findings.empty()) {
     ++(run.result.verdict() == harness::RunResult::Outcome::valid ? valid_ : vacuous_);

@@ -24,7 +24,13 @@ void check_call(const Scenario& scenario, const Spec& arguments, const std::stri
 
 CallDeployment::CallDeployment(Run& run) : run_of_calls_(run) {
   for (const std::string& name : run.topology.clients)
-    run.add_node(name, [this, &client = clients_[name]](Env& env) { serve(env, client); });
+    run.add_node(name, [this, &client = clients_[name]](Env& env) { serve_calls(env, client); });
+}
+
+bool CallDeployment::set_up() {
+  sim::World& world = run_of_calls_.world;
+  world.run_until_idle(after(world.now(), 1s));
+  return true;
 }
 
 void CallDeployment::begin(const StepKind& kind, const Spec& arguments, End end) {
@@ -36,8 +42,8 @@ void CallDeployment::begin(const StepKind& kind, const Spec& arguments, End end)
   if (!run_of_calls_.is_running(name))
     return end({.kind = StepOutcome::Kind::failed, .error = name + " is not running"});
 
-  Call& call = calls_.emplace_back(Call{kind.name, keys.own, std::move(end)});
-  Client& client = clients_.at(name);
+  PendingCall& call = calls_.emplace_back(PendingCall{kind.name, keys.own, std::move(end)});
+  CallingClient& client = clients_.at(name);
   client.waiting.push_back(&call);
   client.has_work.notify_all();
   sim::World& world = run_of_calls_.world;
@@ -59,10 +65,10 @@ StepOutcome CallDeployment::call_now(const StepKind& kind, CallKeys keys) {
   return *std::move(outcome);
 }
 
-void CallDeployment::serve(Env& env, Client& client) {
+void CallDeployment::serve_calls(Env& env, CallingClient& client) {
   // The process may be killed at any suspension, which unwinds this fiber.
   struct UnderWay {
-    Call& call;
+    PendingCall& call;
     ~UnderWay() {
       call.fiber = nullptr;
       end_call(call, {.kind = StepOutcome::Kind::unknown, .error = "its client has died"});
@@ -70,7 +76,7 @@ void CallDeployment::serve(Env& env, Client& client) {
   };
 
   while (client.has_work.wait_until([&] { return !client.waiting.empty(); })) {
-    Call& call = *client.waiting.front();
+    PendingCall& call = *client.waiting.front();
     client.waiting.pop_front();
     if (call.end == nullptr) continue;
     TaskGroup fiber(env.tasks);
@@ -81,7 +87,7 @@ void CallDeployment::serve(Env& env, Client& client) {
   }
 }
 
-void CallDeployment::end_call(Call& call, StepOutcome outcome) {
+void CallDeployment::end_call(PendingCall& call, StepOutcome outcome) {
   if (call.end != nullptr) std::exchange(call.end, nullptr)(std::move(outcome));
 }
 

@@ -53,6 +53,8 @@ class CallDeployment : public Deployment, private StepPerformer {
  public:
   explicit CallDeployment(Run& run);
 
+  /// Lets the servers start: until they are idle, or for a second. Override it if they need longer.
+  bool set_up() override;
   StepPerformer* step_performer() override { return this; }
 
  protected:
@@ -72,26 +74,26 @@ class CallDeployment : public Deployment, private StepPerformer {
   }
 
  private:
-  struct Call {
+  struct PendingCall {
     std::string_view kind;
     Spec keys;
     End end;                     // It is null once the call has ended.
     TaskGroup* fiber = nullptr;  // It is set while the function runs.
   };
-  struct Client {
-    std::deque<Call*> waiting;
+  struct CallingClient {
+    std::deque<PendingCall*> waiting;
     Condition has_work;
   };
 
   void begin(const StepKind& kind, const Spec& arguments, End end) override;
   StepOutcome call_now(const StepKind& kind, CallKeys keys);
-  void serve(Env& env, Client& client);
-  static void end_call(Call& call, StepOutcome outcome);
+  void serve_calls(Env& env, CallingClient& client);
+  static void end_call(PendingCall& call, StepOutcome outcome);
 
   Run& run_of_calls_;
   std::map<std::string_view, std::function<StepOutcome(Env&, const Spec&)>> functions_;
-  std::map<std::string, Client> clients_;
-  std::deque<Call> calls_;
+  std::map<std::string, CallingClient> clients_;
+  std::deque<PendingCall> calls_;
 };
 
 }  // namespace faultline::harness

@@ -130,7 +130,7 @@ TEST_CASE("steps: a model's finding recurs only with the outcomes that it has re
       scenario_with_steps(sum_system(), write_scenario(drive(buggy, 1, forget_a_sum).scenario));
   const RunResult again = run_scenario(saved, 1);
   REQUIRE(again.findings.size() == 1);
-  CHECK(to_text(again.findings[0].sentence, {}) == "the sum is wrong");
+  CHECK(to_text(again.findings[0].sentence, checkers::Names()) == "the sum is wrong");
 
   // The last outcome is the same without the first step, but then it is right.
   Scenario shorter = saved;
@@ -146,7 +146,7 @@ TEST_CASE("steps: the shrinker keeps the steps and the settings of a model's fin
       step = [{ do = "wait", for = "1s" }]
       fault = [{ at = "1ms", kind = "pause", node = "bob" }])");
   const Scenario failing = drive(noisy, 1, forget_a_sum).scenario;
-  const Result<Shrunk> shrunk = shrink(failing, 1, {.max_tries = 1});
+  const Result<Shrunk> shrunk = shrink(failing, 1, {.rule = "", .max_tries = 1});
   REQUIRE(shrunk);
   CHECK(shrunk->scenario.steps == failing.steps);
   CHECK(shrunk->scenario.network == failing.network);
