@@ -114,7 +114,8 @@ void World::run_until(Time end) {
 void World::run_while(const std::function<bool()>& goes_on, Time end) {
   ENSURE(Fiber::current() == nullptr);
   const CheckContext context(&State::print_context, state_.get());
-  while (goes_on()) {
+  // The nodes react to an event before time moves on to the next one.
+  for (state_->run_ready_nodes(); goes_on(); state_->run_ready_nodes()) {
     if (state_->step(end)) continue;
     state_->kernel.now = std::max(state_->kernel.now, end);
     return;
