@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t driver_faults_max = 1000;
 // A performer ends each step by its timeout. The runner gives up this much later.
-constexpr Duration patience_with_performer = 10min;
+constexpr Duration overdue_step_timeout = 10min;
 
 Duration stated_timeout(const ScenarioStep& step) {
   const Node* timeout = step.arguments.find("timeout");
@@ -126,7 +126,7 @@ void StepRunner::carry_out(const ScenarioStep& step, const StepPlan& plan) {
   if (const auto* fault = std::get_if<FaultSpec>(&plan)) progress.end = inject(step, *fault);
   if (const auto* wait = std::get_if<planned::Wait>(&plan)) pass_time(wait->length);
   if (const auto* healing = std::get_if<planned::Heal>(&plan)) heal(*healing);
-  if (const auto* rejection = std::get_if<planned::Reject>(&plan)) judge(*rejection);
+  if (const auto* rejection = std::get_if<planned::Reject>(&plan)) repeat_verdict(*rejection);
   if (const auto* awaited = std::get_if<planned::Await>(&plan))
     progress.end = await(reader_.index_of(awaited->of));
 }
@@ -215,8 +215,8 @@ void StepRunner::heal(const planned::Heal& healing) {
   run_->world.run_for(Duration{});  // The nodes start.
 }
 
-// The model is not here to judge other outcomes. Any of them may have changed what it expects.
-void StepRunner::judge(const planned::Reject& rejection) {
+// The model is not here to check other outcomes. Any of them may have changed what it expects.
+void StepRunner::repeat_verdict(const planned::Reject& rejection) {
   if (rejection.digest == digest()) {
     run_->report({.anomaly = std::string(checkers::anomaly::model_violated),
                   .sentence = printable(in_one_line(rejection.text))});
@@ -243,7 +243,7 @@ void StepRunner::discard() {
 const StepOutcome& StepRunner::await(std::size_t index) {
   std::optional<StepOutcome>& end = progress_[index].end;
   if (end) return *end;
-  Duration limit = patience_with_performer;
+  Duration limit = overdue_step_timeout;
   for (const Progress& open : progress_) {
     if (!open.end) limit = std::min(limit + open.timeout, until_healed);
   }

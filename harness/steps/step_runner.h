@@ -3,7 +3,7 @@
 //
 // A driver's faults are not known in advance. So the run has its own copy of the scenario, to whose
 // faults each fault is appended when its step comes. A monitor that excuses something after a
-// certain fault must therefore look at Scenario::faults when it judges, and not when it is made.
+// certain fault must therefore look at Scenario::faults when it checks, and not when it is made.
 #pragma once
 
 #include <cstddef>
@@ -58,7 +58,7 @@ class StepRunner {
   void begin(const ScenarioStep& step, const planned::Operation& operation);
   StepOutcome inject(const ScenarioStep& step, FaultSpec fault);
   void heal(const planned::Heal& healing);
-  void judge(const planned::Reject& rejection);
+  void repeat_verdict(const planned::Reject& rejection);
   const StepOutcome& await(std::size_t index);
   void pass_time(Duration length);
   void cover(Duration length);
