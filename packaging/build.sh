@@ -40,6 +40,9 @@ mkdir share
 for folder in "$ROOT"/scenarios "$ROOT"/packaging/{prometheus,grafana}; do
   [[ ! -d $folder ]] || cp -r "$folder" share/
 done
+mkdir -p share/python/pytest_faultline/bin
+cp "$ROOT"/packaging/python/pytest_faultline/{*.py,py.typed} share/python/pytest_faultline/
+ln -s /usr/bin/faultline share/python/pytest_faultline/bin/faultline
 
 # These libraries are compiled into the program, and their licences ask that their notices go with
 # it.

@@ -29,8 +29,10 @@ Summary: Find out in pytest whether a message-driven application loses or duplic
 License: Apache-2.0, and the licences of the libraries in the program
 Classifier: Framework :: Pytest
 Classifier: Operating System :: POSIX :: Linux
+Classifier: Typing :: Typed
 Requires-Python: >=3.15
 Requires-Dist: pytest>=7
+Requires-Dist: pluggy>=1.2
 Description-Content-Type: text/markdown
 """
 WHEEL = """\
@@ -60,7 +62,7 @@ def record_of(files, own_name):
 
 def contents(stage, version, tag):
     """Returns: the bytes of each file, by its name in the wheel."""
-    sources = sorted((HERE / PACKAGE).glob("*.py"))
+    sources = sorted([*(HERE / PACKAGE).glob("*.py"), HERE / PACKAGE / "py.typed"])
     files = {f"{PACKAGE}/{source.name}": source.read_bytes() for source in sources}
     licences = [stage / "LICENSE"]
     if not tag.endswith("-any"):

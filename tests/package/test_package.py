@@ -284,6 +284,10 @@ class UnderSystemd(unittest.TestCase):
         for scenario in ("leader-crash", "/usr/share/faultline/scenarios/zookeeper/lock.toml"):
             self.shell(f"cd /tmp; runuser -u nobody -- faultline run {scenario} --seed 1")
 
+    def test_the_pytest_plugin_has_its_types_and_finds_the_program(self):
+        plugin = "/usr/share/faultline/python/pytest_faultline"
+        self.shell(f"cd {plugin} && ls driver.py py.typed && bin/faultline drive --help")
+
 
 class Containerfile(unittest.TestCase):
     """The root has no package but the required ones, so this also shows that Depends is

@@ -1,11 +1,12 @@
-"""What pytest loads: two fixtures, and a test for each saved failure."""
+"""What pytest loads: two fixtures, a test for each saved failure, and the end of each Driver."""
 
+import contextlib
 import re
 import zlib
 
 import pytest
 
-from . import Cluster, FaultlineError, GuaranteeBroken, Simulator, context, saved
+from . import Cluster, FaultlineError, GuaranteeBroken, Simulator, context, driver, saved
 
 DEFAULT_FOLDER = "faultline-reports"
 # The variables before any fixture has changed them. A saved failure runs with these.
@@ -13,11 +14,22 @@ PLAIN_ENVIRONMENT = pytest.StashKey[dict]()
 
 
 def pytest_addoption(parser):
-    parser.getgroup("faultline").addoption(
+    group = parser.getgroup("faultline")
+    group.addoption(
         "--faultline-out",
         default=DEFAULT_FOLDER,
         metavar="DIR",
         help="Folder for the reports of failures, relative to rootdir (default: %(default)s)",
+    )
+    group.addoption(
+        "--faultline-bug",
+        action="append",
+        default=[],
+        metavar="NAME",
+        help="Enable a known bug in each Driver (see `faultline known-bugs --list`)",
+    )
+    group.addoption(
+        "--faultline-real", action="store_true", help="Let each Driver start real processes"
     )
 
 
@@ -29,17 +41,40 @@ def pytest_collection_finish(session):
     session.config.stash[PLAIN_ENVIRONMENT] = context.environment()
 
 
-def simulator_for(test):
+def folder_of(test):
     # The checksum separates tests that have the same name in different files.
     name = re.sub(r"[^\w-]+", "-", test.name, flags=re.ASCII)[:80].strip("-")
-    folder = f"{name}-{zlib.crc32(test.nodeid.encode()):08x}"
+    return reports_folder(test.config) / f"{name}-{zlib.crc32(test.nodeid.encode()):08x}"
+
+
+def simulator_for(test):
     config = test.config
     return Simulator(
         config.rootpath,
-        reports_folder(config) / folder,
+        folder_of(test),
         config.invocation_params.dir,
         config.stash[PLAIN_ENVIRONMENT],
     )
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup(item):
+    bugs, real = map(item.config.getoption, ("faultline_bug", "faultline_real"))
+    driver.defaults = driver.Defaults(bugs, real, folder_of(item) / "steps")
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_call():
+    """Ends each run that the test has begun, so that nobody can forget the final checks."""
+    __tracebackhide__ = True
+    of_fixtures = list(driver.unfinished)
+    with contextlib.ExitStack() as runs:
+        try:
+            return (yield)
+        finally:
+            for run in driver.unfinished:
+                if run not in of_fixtures:
+                    runs.push(run)
 
 
 @pytest.fixture

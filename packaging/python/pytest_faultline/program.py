@@ -14,7 +14,7 @@ class FaultlineError(Exception):
     """There is no verdict: the usage is bad, the test is incomplete, or a command has failed."""
 
 
-def path():
+def path() -> pathlib.Path:
     """Returns: the program's path. Raises FaultlineError where the program cannot run."""
     if platform.system() != "Linux":
         raise FaultlineError(
@@ -22,6 +22,9 @@ def path():
             "docs/installing.md says how to run it in a container or a virtual machine."
         )
     program = pathlib.Path(__file__).resolve().parent / "bin" / "faultline"
+    # The sources of the plugin have no program beside them.
+    if not program.exists() and (named := os.environ.get("FAULTLINE_PROGRAM")):
+        return pathlib.Path(named).absolute()
     if not program.exists():
         raise FaultlineError(
             "This wheel of pytest-faultline has no program. Install the manylinux wheel, which "
@@ -30,7 +33,7 @@ def path():
     return program
 
 
-def flags(options):
+def flags(options: Mapping[str, object]) -> list[str]:
     """Turns keyword arguments into options. A list or a dictionary repeats its option."""
     words = []
     for name, value in options.items():

@@ -9,6 +9,7 @@ import pathlib
 import re
 import shlex
 import warnings
+from typing import Any
 
 from . import context, program, saved
 
@@ -16,7 +17,9 @@ from . import context, program, saved
 class GuaranteeBroken(AssertionError):
     """A run has failed. `result` is the program's JSON; `report` is the report's path, or None."""
 
-    def __init__(self, message, result=None, report=None):
+    def __init__(
+        self, message: str, result: dict[str, Any] | None = None, report: pathlib.Path | None = None
+    ) -> None:
         super().__init__(message)
         self.result = result
         self.report = report
