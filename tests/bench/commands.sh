@@ -19,6 +19,8 @@ usage: ./dev bench NAME [OPTIONS]
                                   times as large; --list names the rows
   bench against PROGRAM           runs of a hunt, idle partitions and unknown outcomes, beside
                                   another build
+  bench machines [BUG...]         which known bugs the general state machines find, in how many
+                                  steps, and their speed beside real brokers (about an hour)
   bench programs [--only NAME]    what a simulated minute of other people's servers costs, and
                                   whether their runs are deterministic
   bench releases [TICKET...]      which published bugs of Apache Kafka a hunt finds in its releases
@@ -74,6 +76,11 @@ cmd_bench() {
     local -A modules=([zookeeper]=zookeeper.bench [fidelity]=bench.fidelity)
     build_program
     PYTHONPATH=$ROOT/tests exec "$PYTHON" -B -m "${modules[$1]}" \
+      --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
+  fi
+  if [[ $1 == machines ]]; then
+    build_program
+    PYTHONPATH=$ROOT/tests:$ROOT/packaging/python exec "$PYTHON" -B -m bench.state_machines \
       --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"
   fi
   if [[ $1 == breadth || $1 == against ]]; then

@@ -165,7 +165,8 @@ class Driver:
             return result
         if result["violated"]:
             report = finished.get("report")
-            broken = GuaranteeBroken(finished["headline"], result, report and pathlib.Path(report))
+            text = result["conclusion"].get("reason") or finished["headline"]
+            broken = GuaranteeBroken(text, result, report and pathlib.Path(report))
             add_paths(broken, finished)
             raise broken
         if self._example and result["conclusion"]["outcome"] == "tested-nothing":

@@ -60,7 +60,7 @@ def simulator_for(test):
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_setup(item):
     bugs, real = map(item.config.getoption, ("faultline_bug", "faultline_real"))
-    driver.defaults = driver.Defaults(bugs, real, folder_of(item) / "steps")
+    driver.defaults = driver.Defaults(bugs, real, folder_of(item))
 
 
 @pytest.hookimpl(wrapper=True)
