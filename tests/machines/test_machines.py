@@ -41,3 +41,42 @@ def test_a_few_examples_pass(machine, monkeypatch, folder):
 @each_machine
 def test_many_fresh_examples_pass(machine, monkeypatch, folder):
     run(machine, monkeypatch, folder, max_examples=2000, derandomize=False)
+
+
+def reverse_records(kind, value):
+    if kind == "read":
+        value.get("records", []).reverse()
+
+
+def raise_offsets(kind, value):
+    if kind == "fetch_offsets":
+        value["offsets"] = {"orders-0": 1000}
+
+
+def negate_token(kind, value):
+    if "token" in value:
+        value["token"] *= -1
+
+
+@pytest.mark.parametrize(
+    ("machine", "falsify", "complaint"),
+    [
+        (Log, reverse_records, "a reader got"),
+        (Group, raise_offsets, "the offset of orders-0 is 1000"),
+        (Transactions, raise_offsets, "offset 1000 of orders-0 was not committed"),
+        (Lock, negate_token, "gets the token -"),
+    ],
+)
+def test_the_model_rejects_a_false_outcome(machine, falsify, complaint, monkeypatch, folder):
+    """The checkers see the true outcomes, so only the model can fail."""
+    do = driver.Driver.do
+
+    def do_falsely(self, kind, **arguments):
+        outcome = do(self, kind, **arguments)
+        falsify(kind, outcome.value)
+        return outcome
+
+    monkeypatch.setattr(driver.Driver, "do", do_falsely)
+    options = {"derandomize": True, "phases": [Phase.generate], "report_multiple_bugs": False}
+    with pytest.raises(AssertionError, match=complaint):
+        run(machine, monkeypatch, folder, **options)
