@@ -1,9 +1,9 @@
-"""A state machine for a replicated log: whatever happens to its leader, a reader gets the
-acknowledged records in order, without a gap. docs/tutorials/state-machines.md runs it."""
+"""A state machine for a replicated log: whatever happens to its leader, an offset keeps the record
+that was acknowledged or read there. docs/tutorials/state-machines.md runs it."""
 
 from hypothesis import Phase, settings
 from hypothesis.stateful import RuleBasedStateMachine, rule
-from pytest_faultline import Driver
+from pytest_faultline import Driver, Outcome
 
 CLUSTER = """
 cluster.brokers = 3
@@ -16,13 +16,16 @@ class Log(RuleBasedStateMachine):
     def __init__(self) -> None:
         super().__init__()
         self.driver = Driver(CLUSTER)
-        self.acknowledged: list[int] = []  # The model.
+        self.log: dict[int, int] = {}  # The model: the value at each offset.
+
+    def check(self, outcome: Outcome) -> None:
+        for record in outcome.records if outcome.done else []:
+            known = self.log.setdefault(record["offset"], record["value"])
+            assert known == record["value"], f"offset {record['offset']} has another record"
 
     @rule()
     def send(self) -> None:
-        sent = self.driver.do("send", client="writer", topic="orders")
-        if sent.done:
-            self.acknowledged.append(sent.records[0]["value"])
+        self.check(self.driver.do("send", client="writer", topic="orders"))
 
     @rule()
     def kill_leader(self) -> None:
@@ -38,11 +41,7 @@ class Log(RuleBasedStateMachine):
 
     @rule()
     def read(self) -> None:
-        records = self.driver.do("read", topic="orders").records
-        # A send with an unknown outcome may be in the log or not.
-        values = [each["value"] for each in records if each["value"] in self.acknowledged]
-        # A leader that is cut off may lack the newest records.
-        assert values == self.acknowledged[: len(values)], f"a reader got {values}"
+        self.check(self.driver.do("read", topic="orders"))
 
 
 TestLog = Log.TestCase

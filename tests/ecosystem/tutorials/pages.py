@@ -55,6 +55,14 @@ PAGES = {
         downloads=True,
     ),
     "testing": Page("docs/tutorials/test-a-cluster.md"),
+    "machines": Page(
+        "docs/tutorials/state-machines.md",
+        skipped={"build/machines": "tests/examples/test_other_projects.py builds and runs it"},
+        typed_as={"-m pytest": "{} --hypothesis-seed=1"},
+        fail=("--faultline-bug",),
+        # The model or a checker may notice the loss first, after other steps.
+        varying=(r"AssertionError: .*", r"(?<=state\.)\w+"),
+    ),
     "checkers": Page(
         "docs/tutorials/check-a-history.md",
         typed_as={"history.json: valid": "sed -i 4s/ok/info/ history.json && {}"},
