@@ -1,6 +1,6 @@
 # The commands of the harness are a library of their own, so that a program which tests a system of
 # its own has them too.
-faultline_component(commands SUBFOLDERS common testing COLD
+faultline_component(commands SUBFOLDERS common testing testing/drive COLD
   DEPS campaign real asio reports html base
   PRIVATE_LIBS CLI11::CLI11)
 

@@ -4,7 +4,7 @@
 
 #include "cli/common/shared_options.h"
 #include "cli/testing/consent.h"
-#include "cli/testing/drive.h"
+#include "cli/testing/drive/drive.h"
 #include "cli/testing/hunt.h"
 #include "cli/testing/known_bugs.h"
 #include "cli/testing/main.h"

@@ -1,5 +1,5 @@
 // Tests that `faultline drive` outlives a system that hangs or throws.
-#include "cli/testing/drive_worker.h"
+#include "cli/testing/drive/drive_worker.h"
 
 #include <atomic>
 

@@ -1,4 +1,4 @@
-#include "cli/testing/drive.h"
+#include "cli/testing/drive/drive.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -13,11 +13,11 @@
 #include <optional>
 
 #include "cli/common/conclude.h"
-#include "cli/testing/drive_result.h"
-#include "cli/testing/drive_worker.h"
+#include "cli/testing/drive/drive_result.h"
+#include "cli/testing/drive/drive_worker.h"
+#include "cli/testing/drive/step_json.h"
 #include "cli/testing/real_runs.h"
 #include "cli/testing/scenario_input.h"
-#include "cli/testing/step_json.h"
 #include "harness/campaign/encoding.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/masked_output.h"

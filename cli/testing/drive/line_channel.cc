@@ -1,4 +1,4 @@
-#include "cli/testing/line_channel.h"
+#include "cli/testing/drive/line_channel.h"
 
 #include <poll.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-#include "cli/testing/drive_result.h"
+#include "cli/testing/drive/drive_result.h"
 
 #include <fmt/format.h>
 

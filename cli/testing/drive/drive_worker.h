@@ -9,7 +9,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "cli/testing/line_channel.h"
+#include "cli/testing/drive/line_channel.h"
 #include "harness/scenario/scenario.h"
 
 namespace faultline::cli {

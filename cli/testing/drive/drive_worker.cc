@@ -1,4 +1,4 @@
-#include "cli/testing/drive_worker.h"
+#include "cli/testing/drive/drive_worker.h"
 
 #include <fcntl.h>
 #include <sys/mman.h>
@@ -13,8 +13,8 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "cli/testing/drive/step_json.h"
 #include "cli/testing/real_runs.h"
-#include "cli/testing/step_json.h"
 #include "harness/campaign/encoding.h"
 #include "harness/campaign/watchdog.h"
 #include "harness/campaign/worker_pool.h"

@@ -1,4 +1,4 @@
-#include "cli/testing/step_json.h"
+#include "cli/testing/drive/step_json.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
