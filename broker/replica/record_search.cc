@@ -31,10 +31,10 @@ Result<FoundRecord> search_batch(Jobs& jobs, const PartitionLog& log,
                                  const protocol::BatchView& batch,
                                  std::optional<std::int64_t> since_ms) {
   for (;;) {
-    const FoundRecord found = TRY(run_job_if_long(jobs, protocol::time_to_read(batch),
-                                                  [batch, start = log.log_start(), since_ms] {
-                                                    return find_record(batch, start, since_ms);
-                                                  }));
+    const FoundRecord found = TRY(
+        run_job(jobs, protocol::time_to_read(batch), [batch, start = log.log_start(), since_ms] {
+          return find_record(batch, start, since_ms);
+        }));
     // The log start may have passed the record during the job.
     if (!found || found->offset >= log.log_start()) return found;
   }

@@ -175,7 +175,7 @@ class LetterBatch {
       cursor.last_offset = batch.last_offset();
       if (batch.is_control()) cursor.marker_offset = batch.base_offset();
       if (!group_.config().errors_deadletterqueue_copy_record_enable) return {};
-      auto records = run_job_if_long(commons_.env.jobs, protocol::time_to_read(batch), [batch] {
+      auto records = run_job(commons_.env.jobs, protocol::time_to_read(batch), [batch] {
         return protocol::RecordIterator::open(
             batch, std::max(protocol::decompressed_bytes_max_default, batch.size()));
       });

@@ -46,6 +46,9 @@ void EarlyChecks::consider(const Partition& partition, const Slice& records,
   const std::size_t bad_records =
       std::min(static_cast<std::size_t>(std::max(batch->count(), 0)), protocol::bad_records_max);
   const std::size_t recompressed = stored_as == batch->codec() ? 0 : rules.batch_bytes_max;
+  // An early check only saves time, so it leaves memory to the requests of other producers.
+  const MemoryPool& pool = context_.caller.memory.appends.pool();
+  if (pool.used() + static_cast<std::int64_t>(recompressed) > pool.capacity() / 2) return;
   if (!memory_.try_grow(sizeof(Chosen) + bad_records * sizeof(BadRecord) + recompressed)) return;
   batches_.emplace(partition.id(), Chosen{{records, now_ms, rules, Error(Errc::cancelled)}});
 }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <ctime>
+#include <system_error>
 
 namespace faultline {
 namespace {
@@ -67,12 +68,23 @@ void FileLane::submit(std::unique_ptr<FileTask> task) {
     pending_.push_back(std::move(task));
     if (!runs_now) return;
     worker = claim_idle();
-    if (worker == nullptr && workers_.size() < thread_limit_) {
-      Worker& hired = workers_.emplace_back();
-      hired.thread = std::thread([this, &hired] { work(hired); });
-    }
+    if (worker == nullptr && workers_.size() < thread_limit_) start_worker();
   }
   if (worker != nullptr) worker->called.notify_one();
+}
+
+// A container may limit its threads. The existing ones then do the work. Without any, the newest
+// task is taken back, because it may refer to its caller's stack.
+void FileLane::start_worker() {
+  Worker& hired = workers_.emplace_back();
+  try {
+    hired.thread = std::thread([this, &hired] { work(hired); });
+  } catch (const std::system_error&) {
+    workers_.pop_back();
+    if (!workers_.empty()) return;
+    pending_.pop_back();
+    throw;
+  }
 }
 
 bool FileLane::can_run(const FileTask& task) const {

@@ -84,6 +84,7 @@ class FileLane {
 
   void work(Worker& self);
   // Requires: mutex_ is held.
+  void start_worker();
   bool can_run(const FileTask& task) const;
   FileTasks take_group();
   Worker* claim_idle();

@@ -55,12 +55,6 @@ Result<> RealJobs::Pool::run(Job& job, Duration expected) {
 }
 
 Result<> RealJobs::run(Job& job, Duration expected) {
-  if (expected < inline_below_) {
-    maybe_yield_before(expected);
-    if (Fiber::current()->cancelled()) return Error(Errc::cancelled);
-    job.run();
-    return {};
-  }
   return (expected < long_job_time ? short_jobs_ : long_jobs_).run(job, expected);
 }
 

@@ -15,12 +15,15 @@ namespace faultline {
 
 class RealJobs final : public Jobs {
  public:
-  /// A job that is expected to take less than `inline_below` runs on its caller's thread.
+  /// Work that is expected to take less than `inline_below` is not worth a job.
   RealJobs(Completions& completions, std::size_t threads, Duration inline_below = {})
       : inline_below_(inline_below),
         short_jobs_(completions, threads),
         long_jobs_(completions, threads) {}
 
+  bool is_worthwhile(Duration expected) override {
+    return expected >= inline_below_ && Jobs::is_worthwhile(expected);
+  }
   Result<> run(Job& job, Duration expected) override;
 
  private:

@@ -123,7 +123,7 @@ Result<std::optional<FetchResult>> FetchSession::serve(HandlerContext context,
         TRY(handler(context, request_for_active(request), version, wait_));
     // Only a response lets partitions rest. Without one, a change of thousands of partitions would
     // have each round read all that the earlier rounds have read.
-    if (!result && active_.size() > waiting_partitions_max)
+    if (!result && fetcher_.is_replica() && active_.size() > waiting_partitions_max)
       wait_.deadline = context.env.clock.now();
     if (!result || empty()) continue;
     reduce(context, result->response,

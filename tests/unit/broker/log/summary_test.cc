@@ -7,6 +7,7 @@
 #include "broker/log/compaction/compactor.h"
 #include "broker/log/recovery/damaged_log.h"
 #include "catch2.h"
+#include "inline_jobs.h"
 #include "keyed_batches.h"
 #include "log_fixture.h"
 #include "producer_batches.h"
@@ -374,7 +375,9 @@ struct ChangingLog : SummarizedLog {
   void compact() {
     CompactionProgress progress;
     const auto stable_end = [this] { return log->last_stable_offset(log->noted_high_watermark()); };
-    must([&] { return Compactor(*log, {stable_end, [] { return true; }}).run({}, progress); });
+    InlineJobs jobs;
+    must(
+        [&] { return Compactor(*log, {jobs, stable_end, [] { return true; }}).run({}, progress); });
   }
 
   /// Ends the process, and may then damage a small file or bring back an old summary.
