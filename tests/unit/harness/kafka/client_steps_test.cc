@@ -53,7 +53,8 @@ struct Steps {
 
 RunResult run_steps(const std::vector<std::string>& settings,
                     const std::function<void(Steps)>& choose) {
-  return drive(scenario_of(every_client, settings), 1, [&](Driver& driver) { choose({driver}); })
+  return drive(scenario_for_steps(every_client, settings), 1,
+               [&](Driver& driver) { choose({driver}); })
       .result;
 }
 

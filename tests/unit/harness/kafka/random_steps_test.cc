@@ -154,7 +154,8 @@ RunResult run_random_steps(const Scenario& scenario, std::uint64_t seed, RandomS
 
 void check_random_steps(std::uint64_t seed, const std::vector<std::string>& settings = {}) {
   RandomSteps steps(seed);
-  RunResult result = run_random_steps(scenario_of(clients_for_random_steps, settings), seed, steps);
+  RunResult result =
+      run_random_steps(scenario_for_steps(clients_for_random_steps, settings), seed, steps);
   INFO("seed " << seed << "\n" << steps.log);
   result.omissions.clear();  // A fault may hit a client that is idle.
   CHECK(complaints_of(result) == "");
@@ -174,7 +175,7 @@ TEST_CASE("random steps: the same holds for many seeds", "[nightly]") {
 TEST_CASE("random steps: they find known bugs") {
   const std::string bug = GENERATE("read-past-last-stable", "aborts-forgotten",
                                    "commit-of-old-generation", "coordinator-answers-early");
-  const Scenario scenario = scenario_of(clients_for_random_steps, {"bug=['" + bug + "']"});
+  const Scenario scenario = scenario_for_steps(clients_for_random_steps, {"bug=['" + bug + "']"});
   std::uint64_t seed = 1;
   for (; seed <= valid_seeds; ++seed) {
     RandomSteps steps(seed);

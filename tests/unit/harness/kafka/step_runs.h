@@ -14,7 +14,8 @@
 
 namespace faultline::harness::step_runs {
 
-inline Scenario scenario_of(std::string_view text, const std::vector<std::string>& settings = {}) {
+inline Scenario scenario_for_steps(std::string_view text,
+                                   const std::vector<std::string>& settings = {}) {
   const ReadScenario read = read_scenario(kafka_system(), text, "steps", settings);
   for (const Problem& problem : read.problems) UNSCOPED_INFO(to_string(problem, "steps"));
   REQUIRE(read.problems.empty());
