@@ -134,6 +134,37 @@ def test_pytest_checks_a_run_that_the_test_has_not_finished(folder):
     assert "Faultline gave no verdict" in output and "2 failed" in output
 
 
+def test_pytest_checks_a_run_that_a_fixture_has_not_finished(folder):
+    write("""
+        import pytest
+
+        @pytest.fixture
+        def returned():
+            return Driver(FRAGILE)
+
+        @pytest.fixture(scope="module")
+        def shared():
+            cluster = Driver(SCENARIO)
+            yield cluster
+            assert cluster.do("send", **SEND).records[0]["offset"] == 2
+
+        @pytest.fixture
+        def borrowed(request):
+            return request.getfixturevalue("shared")
+
+        def test_forgets(returned):
+            returned.do("send", **SEND)
+            returned.do("send", **SEND)
+
+        @pytest.mark.parametrize("offset", [0, 1])
+        def test_shares(borrowed, offset):
+            assert borrowed.do("send", **SEND).records[0]["offset"] == offset
+    """)
+    output = run_pytest(status=1)
+    assert re.search(r"GuaranteeBroken: .*one send", output)
+    assert "teardown of test_forgets" in output and "3 passed, 1 error" in output
+
+
 def test_a_wrong_step_is_named_and_the_run_goes_on_without_pytest_or_hypothesis(folder):
     write("""
         with Driver(SCENARIO) as cluster:

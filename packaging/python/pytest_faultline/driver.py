@@ -79,7 +79,7 @@ class Driver:
 
     At its end the faults are healed and all checks run. A finding raises GuaranteeBroken, and a
     run without a verdict raises FaultlineError. The run ends with finish(), with its `with` block,
-    with the example of Hypothesis, or with the test of pytest, whichever comes first.
+    with the example of Hypothesis, or with the test or fixture of pytest, whichever comes first.
 
     `seed`, `bugs`, `set`, `real` and `cluster` are as in `faultline run`. `program` is the program
     of your own system. `out` is the folder for the report of a failure.

@@ -2,6 +2,7 @@
 
 import contextlib
 import re
+import weakref
 import zlib
 
 import pytest
@@ -11,6 +12,7 @@ from . import Cluster, FaultlineError, GuaranteeBroken, Simulator, context, driv
 DEFAULT_FOLDER = "faultline-reports"
 # The variables before any fixture has changed them. A saved failure runs with these.
 PLAIN_ENVIRONMENT = pytest.StashKey[dict]()
+OF_FIXTURES = weakref.WeakSet()  # The runs that end with a fixture.
 
 
 def pytest_addoption(parser):
@@ -67,14 +69,37 @@ def pytest_runtest_setup(item):
 def pytest_runtest_call():
     """Ends each run that the test has begun, so that nobody can forget the final checks."""
     __tracebackhide__ = True
-    of_fixtures = list(driver.unfinished)
+    earlier = list(driver.unfinished)
     with contextlib.ExitStack() as runs:
         try:
             return (yield)
         finally:
-            for run in driver.unfinished:
-                if run not in of_fixtures:
-                    runs.push(run)
+            for run in begun_since(earlier):
+                runs.push(run)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_fixture_setup(request):
+    """Ends each run that a fixture has begun, after the fixture's own teardown."""
+    __tracebackhide__ = True
+    earlier = list(driver.unfinished)
+    runs = contextlib.ExitStack()
+    request.addfinalizer(runs.close)  # Finalizers run in reverse order.
+    try:
+        return (yield)
+    except BaseException:
+        for run in begun_since(earlier):
+            run.discard()
+        raise
+    finally:
+        for run in begun_since(earlier):
+            OF_FIXTURES.add(run)
+            runs.push(run)
+
+
+def begun_since(earlier):
+    """Leaves out the runs of a fixture that was set up meanwhile, which may have a wider scope."""
+    return [run for run in driver.unfinished if run not in earlier and run not in OF_FIXTURES]
 
 
 @pytest.fixture
