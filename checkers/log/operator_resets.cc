@@ -41,7 +41,8 @@ OperatorResets::OperatorResets(const LogCheck& check, const std::string& group) 
   for (const auto& [partition, all] : commits) {
     for (const Commit& one : all) {
       if (one.is_reset)
-        resets_[partition].push_back({one.operation, lowest_replaced(all, one), one.offset});
+        resets_[partition].push_back(
+            {one.operation, lowest_replaced(all, one), one.offset, highest_passed(all, one)});
     }
   }
 }
@@ -67,11 +68,28 @@ std::int64_t OperatorResets::lowest_replaced(const std::vector<Commit>& commits,
   return lowest;
 }
 
+std::int64_t OperatorResets::highest_passed(const std::vector<Commit>& commits,
+                                            const Commit& reset) {
+  std::int64_t highest = 0;
+  for (const Commit& one : commits) {
+    if (!one.is_reset && one.operation->outcome == Outcome::ok &&
+        one.operation->invoke_index > last_effect_of(*reset.operation))
+      highest = std::max(highest, one.offset);
+  }
+  return highest;
+}
+
 bool OperatorResets::skips(PartitionIndex partition, std::int64_t offset) const {
   const auto found = resets_.find(partition);
-  return found != resets_.end() && std::ranges::any_of(found->second, [&](const Reset& reset) {
-           return reset.from <= offset && offset < reset.to;
-         });
+  if (found == resets_.end()) return false;
+  const std::vector<Reset>& resets = found->second;
+  return std::ranges::any_of(resets, [&](const Reset& reset) {
+    const auto takes_it_back = [&](const Reset& later) {
+      return later.operation->invoke_index > last_effect_of(*reset.operation) &&
+             later.to <= offset && offset < later.passed;
+    };
+    return reset.from <= offset && offset < reset.to && std::ranges::none_of(resets, takes_it_back);
+  });
 }
 
 bool OperatorResets::rewinds(const LogRecord& record, const LogOperation& first,

@@ -18,7 +18,8 @@ class OperatorResets {
  public:
   OperatorResets(const LogCheck& check, const std::string& group);
 
-  /// Returns whether a reset may have moved the group's offset forward over this record.
+  /// Returns whether a reset may have moved the group's offset forward over this record. It does
+  /// not count if a later one has moved the offset back, and a member has then passed the record.
   bool skips(PartitionIndex partition, std::int64_t offset) const;
   /// Returns whether a reset may have moved the group's offset to or below this record, between the
   /// two operations.
@@ -34,9 +35,11 @@ class OperatorResets {
     const LogOperation* operation = nullptr;
     std::int64_t from = 0;  // The lowest offset that it may have replaced.
     std::int64_t to = 0;
+    std::int64_t passed = 0;  // The highest offset that a member has certainly committed after it.
   };
 
   static std::int64_t lowest_replaced(const std::vector<Commit>& commits, const Commit& reset);
+  static std::int64_t highest_passed(const std::vector<Commit>& commits, const Commit& reset);
 
   std::map<PartitionIndex, std::vector<Reset>> resets_;
 };

@@ -455,3 +455,44 @@ TEST_CASE("operator: a reset excuses exactly the records that it has moved over"
     return !skips_wrongly && !repeats_wrongly;
   });
 }
+
+TEST_CASE("operator: a reset backward ends the excuse of an earlier one") {
+  constexpr std::int64_t end = 6;
+  for_excused_and_unexcused([](RandomStream& random) {
+    const bool is_pipeline = random.chance({1, 2});
+    LogPromises promises;
+    promises.has_all_commits = true;
+    (is_pipeline ? promises.exactly_once_groups : promises.at_least_once_groups) = {"g"};
+
+    TimedHistory history;
+    std::vector<LogRecord> log;
+    for (std::int64_t i = 0; i < end; ++i) history.send(log.emplace_back(TimedHistory::record(i)));
+    const auto consume = [&](std::int32_t member, std::int64_t from, std::int64_t to) {
+      history.join(member, member);
+      for (std::int64_t i = from; i < to; ++i) {
+        if (is_pipeline) history.process(member, i);
+        if (!is_pipeline) history.poll(member, i);
+      }
+      history.commit(member, member, to);
+    };
+
+    consume(1, 0, 1);
+    const std::int64_t forward = sampled_in(random, 2, end - 1);
+    const std::int64_t back = sampled_in(random, 1, forward - 1);
+    const bool is_definite = random.chance({3, 4});
+    const bool is_repeated = random.chance({1, 4});
+    history.reset(forward, Outcome::ok);
+    history.reset(back, is_definite ? Outcome::ok : Outcome::indefinite);
+    if (is_repeated) history.reset(forward, Outcome::ok);
+
+    const std::int64_t start = sampled_in(random, back, forward);
+    consume(2, start, end);
+    history.read_all(log);
+
+    const bool skips_wrongly = start > back && is_definite && !is_repeated;
+    const std::string found = history.found(promises);
+    INFO(found);
+    CHECK(found.contains(is_pipeline ? "never-processed" : "lost-by-group") == skips_wrongly);
+    return !skips_wrongly;
+  });
+}
