@@ -131,3 +131,52 @@ def test_the_checks_find_a_known_bug_in_steps():
     ]
     _, end = drive(CLIENTS, steps, bugs=["zetcd-b9d30b0"], status=1)
     assert "wrong-sequence" in end["text"]
+
+
+def test_a_failed_lock_keeps_the_place_that_an_unknown_one_has_left():
+    steps = [
+        step("lock", client="a", path="/l"),
+        step("lock", "started", client="b", path="/l", timeout="200ms", **{"as": "cut"}),
+        step("wait", **{"for": "90ms"}),
+        step("pause", node="b"),
+        step("await", "unknown", of="cut"),
+        step("heal"),
+        step("children", client="a", path="/l", sync=True),
+        step("lock", "failed", client="b", path="/l", wait="100ms"),
+        step("children", client="a", path="/l", sync=True),
+    ]
+    *_, before, _, after = values(drive(CLIENTS, steps)[0])
+    assert len(before["children"]) == 2 and after["children"] == before["children"]
+
+
+def create(path, expect="done", **keys):
+    return step("create", expect, client="a", path=path, **keys)
+
+
+def read(kind, path, expect="done"):
+    return step(kind, expect, client="b", path=path, sync=True)
+
+
+@pytest.mark.parametrize(
+    ("modelled", "left_out"),
+    [
+        (
+            [create("/a"), create("/app")],
+            [create("/a", sequential=True), create("/a0000000003", None)],
+        ),
+        ([create("/x"), create("/x", "failed", ephemeral=True), read("children", "/x")], []),
+        (
+            [create("/x"), create("/x/y"), step("delete", client="a", path="/x/y")],
+            [
+                create("/x/e", ephemeral=True),
+                create("/x/n-", sequential=True),
+                read("get", "/x/n-0000000002"),
+                read("children", "/x"),
+                step("delete", "failed", client="a", path="/x"),
+            ],
+        ),
+    ],
+)
+def test_the_model_of_a_tree_leaves_out_only_what_it_cannot_know(modelled, left_out):
+    _, end = drive(CLIENTS, modelled + left_out)
+    assert end["result"]["seeds"][0].get("operations") == len(modelled)

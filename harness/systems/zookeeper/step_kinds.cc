@@ -87,7 +87,7 @@ constexpr std::array kinds_of_client_steps{
     client_step_kind<Verb::lock>(
         "lock",
         "takes the lock `path`, whose znode it creates if needed, and returns a fencing `token`. "
-        "It fails and leaves the queue if another client holds the lock for all of `wait`"),
+        "It fails, with the queue as before, if another client holds the lock for all of `wait`"),
     client_step_kind<Verb::unlock>("unlock", "releases the lock `path`, or leaves its queue"),
 };
 

@@ -235,10 +235,12 @@ class StepsWorkload final : public Workload, public StepPerformer {
     if (created.error != ErrorCode::ok && created.error != ErrorCode::node_exists)
       return failed_with(to_string(created.error));
 
+    // A step that fails has no effect, so it keeps the place that an unknown one has left.
+    const bool was_in_queue = TRY(place_in_queue(worker, step.path)).has_value();
     const Result<Hold> hold = acquire(worker, step.path, deadline);
     if (!hold && hold.error() == Errc::timed_out) {
-      if (const std::optional<std::string> own = TRY(place_in_queue(worker, step.path)))
-        TRY(worker.retry({.code = OpCode::remove, .path = *own}));
+      const std::optional<std::string> own = TRY(place_in_queue(worker, step.path));
+      if (own && !was_in_queue) TRY(worker.retry({.code = OpCode::remove, .path = *own}));
       return failed_with("the lock was not free");
     }
     TRY(hold);

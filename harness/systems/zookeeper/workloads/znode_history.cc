@@ -12,6 +12,18 @@ using linearizability::ZnodeOutput;
 
 std::string_view top_level_of(std::string_view path) { return path.substr(0, path.find('/', 1)); }
 
+std::string_view parent_znode_of(std::string_view path) {
+  return path.substr(0, std::max<std::size_t>(path.rfind('/'), 1));
+}
+
+// Returns the path for which a sequential create would have asked, if one can have made `path`.
+std::optional<std::string_view> without_counter(std::string_view path) {
+  constexpr std::size_t digits = 10;
+  if (path.size() <= digits || path.find_last_not_of("0123456789") >= path.size() - digits)
+    return std::nullopt;
+  return path.substr(0, path.size() - digits);
+}
+
 std::optional<ZnodeInput::Kind> linearizable_kind(const ClientStep& step) {
   if (step.is_read() && !step.sync) return std::nullopt;
   switch (step.verb) {
@@ -42,22 +54,22 @@ std::optional<std::size_t> ZnodeHistory::invoke(const ClientStep& step,
                                                 const zookeeper::Request& request) {
   const std::optional<ZnodeInput::Kind> kind = linearizable_kind(step);
   if (!kind) return std::nullopt;
-  if (step.ephemeral) leave_out(step.path);
-  if (kind == ZnodeInput::Kind::create && top_level_of(step.path) == step.path) {
-    if (step.sequential) numbered_.push_back(step.path);
+  if (kind == ZnodeInput::Kind::create && !step.sequential && step.path != "/" &&
+      top_level_of(step.path) == step.path)
     created_.insert(step.path);
-  }
 
   const std::size_t operation =
       history_.invoke({*kind, step.path, number_of(request.operation.data),
                        request.operation.version, step.sequential});
-  shown_[operation] = {step.path, to_string(request), !step.is_read()};
+  shown_[operation] = {step.path, to_string(request), !step.is_read(),
+                       step.verb, step.sequential,    step.ephemeral};
   return operation;
 }
 
 void ZnodeHistory::complete(std::size_t operation, const zookeeper::Response& response) {
   using zookeeper::OpCode;
   shown_.at(operation).text += ": " + to_string(response);
+  shown_.at(operation).error = response.error;
   const std::optional<ZnodeOutput::Error> error = modelled_error(response.error);
   if (!error) return history_.fail(operation);
   if (error != ZnodeOutput::Error::none) return history_.ok(operation, {.error = *error});
@@ -69,7 +81,10 @@ void ZnodeHistory::complete(std::size_t operation, const zookeeper::Response& re
                           .names = response.names});
 }
 
-void ZnodeHistory::leave_out(std::string_view path) { left_out_.emplace(top_level_of(path)); }
+void ZnodeHistory::leave_out(std::string_view path) {
+  left_out_.emplace(path);
+  open_parents_.emplace(parent_znode_of(path));
+}
 
 // The model's values are integers. A natural number stands for itself, and any other text gets a
 // negative one.
@@ -81,18 +96,44 @@ linearizability::Value ZnodeHistory::number_of(const zookeeper::Data& data) {
   return numbers_.try_emplace(text, -1 - std::ssize(numbers_)).first->second;
 }
 
+// A create that was refused has made nothing.
+void ZnodeHistory::find_unmodelled_paths() {
+  for (const auto& [index, one] : shown_) {
+    if (!one.is_ephemeral || one.error != zookeeper::ErrorCode::ok) continue;
+    open_parents_.emplace(parent_znode_of(one.path));
+    if (!one.is_sequential) left_out_.insert(one.path);
+  }
+  for (const auto& [index, one] : shown_) {
+    if (one.is_sequential && one.error == zookeeper::ErrorCode::ok &&
+        open_parents_.contains(parent_znode_of(one.path)))
+      numbered_.insert(one.path);
+  }
+}
+
 bool ZnodeHistory::is_modelled(std::string_view path) const {
-  const std::string_view top = top_level_of(path);
-  const auto is_numbered = [&](const std::string& prefix) { return top.starts_with(prefix); };
-  return created_.contains(top) && !left_out_.contains(top) &&
-         std::ranges::none_of(numbered_, is_numbered);
+  if (!created_.contains(top_level_of(path))) return false;
+  for (; path != "/"; path = parent_znode_of(path)) {
+    const std::optional<std::string_view> prefix = without_counter(path);
+    if (left_out_.contains(path) || (prefix && numbered_.contains(*prefix))) return false;
+  }
+  return true;
+}
+
+bool ZnodeHistory::is_modelled(const Shown& operation) const {
+  const std::string_view path = operation.path;
+  if (operation.is_sequential)
+    return !open_parents_.contains(parent_znode_of(path)) && is_modelled(parent_znode_of(path));
+  const bool needs_all_children = operation.verb == ClientStep::Verb::children ||
+                                  operation.error == zookeeper::ErrorCode::not_empty;
+  return is_modelled(path) && !(needs_all_children && open_parents_.contains(path));
 }
 
 void ZnodeHistory::check() {
+  find_unmodelled_paths();
   std::vector<reports::Operation>& operations = run_.result.operations;
   bool has_result = false;
   for (const auto& [index, shown] : shown_) {
-    if (run_.skips(!is_modelled(shown.path), "steps on znodes that the model of a tree leaves out"))
+    if (run_.skips(!is_modelled(shown), "steps on znodes that the model of a tree leaves out"))
       history_.leave_out(index);
     else
       has_result = has_result || operations[index].outcome == checkers::Outcome::ok;

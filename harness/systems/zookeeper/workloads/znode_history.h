@@ -1,8 +1,9 @@
 // ZnodeHistory checks that the writes of steps, and their reads after a sync, are linearizable.
 //
 // The model has no sessions and does not know the servers' own znodes. So it leaves out the root,
-// and each top-level subtree that has had an ephemeral znode or that no step has created. The rules
-// of checkers/coordination apply to those too.
+// each top-level subtree that no step has created, and each path that may have been ephemeral. Of
+// their parents it leaves out what depends on all children: the list, NotEmpty, and sequential
+// znodes. The rules of checkers/coordination apply to those too.
 #pragma once
 
 #include <cstddef>
@@ -36,19 +37,25 @@ class ZnodeHistory {
     std::string path;
     std::string text;
     bool writes = false;
+    ClientStep::Verb verb{};
+    bool is_sequential = false;
+    bool is_ephemeral = false;
+    zookeeper::ErrorCode error = zookeeper::ErrorCode::ok;  // Also while there is no response.
   };
 
   linearizability::Value number_of(const zookeeper::Data& data);
+  void find_unmodelled_paths();
   bool is_modelled(std::string_view path) const;
+  bool is_modelled(const Shown& operation) const;
 
   Run& run_;
   LinearizableHistory<linearizability::Znodes> history_;
   std::map<std::size_t, Shown> shown_;  // By the index of the operation.
   std::map<std::string, linearizability::Value, std::less<>> numbers_;
-  // These hold top-level paths, such as "/a".
-  std::set<std::string, std::less<>> created_;
-  std::set<std::string, std::less<>> left_out_;
-  std::vector<std::string> numbered_;  // The root's counter completes these prefixes.
+  std::set<std::string, std::less<>> created_;   // Top-level paths, such as "/a".
+  std::set<std::string, std::less<>> left_out_;  // With all that is below them.
+  std::set<std::string, std::less<>> numbered_;  // The same, if a parent's counter follows them.
+  std::set<std::string, std::less<>> open_parents_{"/"};  // The model lacks some of their children.
 };
 
 }  // namespace faultline::harness::zk
