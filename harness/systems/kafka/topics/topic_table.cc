@@ -5,17 +5,32 @@
 #include <utility>
 
 namespace faultline::harness {
+namespace {
+
+// A step's fault that hits nothing is removed, so the number of faults does not identify them.
+std::size_t version_of_faults(const Scenario& scenario) {
+  const std::vector<FaultSpec>& faults = scenario.faults;
+  return faults.empty() ? 0 : faults.size() + std::hash<std::string>()(faults.back().id);
+}
+
+ResolvedTopic resolve_in(const Scenario& scenario, const TopicTable::Made& made,
+                         std::string_view topic) {
+  const auto found = made.find(topic);
+  return resolve_topic(scenario, topic, found == made.end() ? nullptr : &found->second);
+}
+
+void resolve_each(const Scenario& scenario, const TopicTable::Made& made,
+                  std::map<std::string, ResolvedTopic, std::less<>>& topics) {
+  for (auto& [name, resolved] : topics) resolved = resolve_in(scenario, made, name);
+}
+
+}  // namespace
 
 const ResolvedTopic& TopicTable::operator[](std::string_view topic) const {
-  const auto resolve = [this](std::string_view name) {
-    const auto made = made_.find(name);
-    return resolve_topic(scenario_, name, made == made_.end() ? nullptr : &made->second);
-  };
-  if (std::exchange(known_faults_, scenario_.faults.size()) != scenario_.faults.size()) {
-    for (auto& [name, resolved] : resolved_) resolved = resolve(name);
-  }
+  const std::size_t version = version_of_faults(scenario_);
+  if (std::exchange(known_faults_, version) != version) resolve_each(scenario_, made_, resolved_);
   if (const auto known = resolved_.find(topic); known != resolved_.end()) return known->second;
-  return resolved_[std::string(topic)] = resolve(topic);
+  return resolved_[std::string(topic)] = resolve_in(scenario_, made_, topic);
 }
 
 const std::vector<TopicPartition>& TopicTable::partitions_of(
@@ -46,12 +61,7 @@ bool TopicTable::is_missing(const TopicPartition& partition) const {
   return grown == grown_to_.end() || partition.partition >= grown->second;
 }
 
-void TopicTable::resolve_again() {
-  for (auto& [topic, resolved] : resolved_) {
-    const auto made = made_.find(topic);
-    resolved = resolve_topic(scenario_, topic, made == made_.end() ? nullptr : &made->second);
-  }
-}
+void TopicTable::resolve_again() { resolve_each(scenario_, made_, resolved_); }
 
 void TopicTable::reload() {
   resolved_.clear();

@@ -71,6 +71,19 @@ TEST_CASE("topic table: a topic is resolved again when a client makes or changes
   CHECK_FALSE(made.retention_bytes.has_value());
 }
 
+TEST_CASE("topic table: a fault that takes the position of a removed one is noticed") {
+  Scenario scenario = with_changing_topics();
+  const TopicTable topics(scenario);
+  FaultSpec& fault = scenario.faults.emplace_back();
+  fault.id = "first";
+  fault.kind = FaultKind::kill;
+  CHECK_FALSE(topics["plain"].may_lose_committed);
+
+  fault.id = "second";
+  fault.kind = FaultKind::lying_flush;
+  CHECK(topics["plain"].may_lose_committed);
+}
+
 TEST_CASE("recent work: after each step it knows what a search of the whole history finds") {
   using checkers::Outcome;
   int with_writes = 0;
