@@ -1,4 +1,4 @@
-"""The steps of Kafka's clients on real brokers, whose roles only the protocol tells."""
+"""The steps of Kafka's clients through `faultline drive`, also on real brokers."""
 
 import pytest
 
@@ -24,3 +24,19 @@ def test_a_transaction_outlasts_its_real_coordinator():
     responses = drive(CLIENTS, steps, "--real")[0]
     [sent], [polled] = (responses[i]["value"]["records"] for i in (2, 6))
     assert polled == {"topic": "t", **sent}
+
+
+def test_a_member_still_holds_the_records_of_a_refused_acknowledgement():
+    text = """topic = [{ name = "t" }]
+producer = [{ name = "w" }]
+share_group = [{ name = "g" }]
+"""
+    steps = [
+        step("send", client="w", topic="t"),
+        step("poll", client="g", wait="3s"),
+        step("wait", **{"for": "1m"}),
+        step("acknowledge", "failed", client="g"),
+        step("acknowledge", "failed", client="g"),
+    ]
+    *_, first, again = drive(text, steps)[0]
+    assert "INVALID_RECORD_STATE" in first["error"] and again["error"] == first["error"]

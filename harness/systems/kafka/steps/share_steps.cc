@@ -97,6 +97,7 @@ void ShareSteps::acknowledge(client::ShareConsumer& consumer, PostedStep& posted
 
   posted.may_have_effect();
   const std::size_t first_request = ledger_.history().requests.size();
+  std::vector<client::AcquiredRecord> held_before = held_;
   std::erase_if(held_, [&](const client::AcquiredRecord& record) {
     const bool is_named = values.empty() || std::ranges::count(values, value_of(record)) > 0;
     if (is_named) consumer.acknowledge(record, wire_type_of(posted.step.type));
@@ -106,8 +107,10 @@ void ShareSteps::acknowledge(client::ShareConsumer& consumer, PostedStep& posted
   const client::ClientResult<> sent = consumer.commit(after(clock_.now(), posted.step.timeout));
   if (sent) return posted.succeed();
   // The consumer reports only the last error, although other partitions may have succeeded.
-  const bool is_refused = sent.error().definite && !may_have_acknowledged(first_request);
-  is_refused ? posted.fail(to_string(sent.error())) : posted.cut_short(to_string(sent.error()));
+  if (!sent.error().definite || may_have_acknowledged(first_request))
+    return posted.cut_short(to_string(sent.error()));
+  held_ = std::move(held_before);
+  posted.fail(to_string(sent.error()));
 }
 
 bool ShareSteps::may_have_acknowledged(std::size_t first_request) const {

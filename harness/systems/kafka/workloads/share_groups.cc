@@ -184,8 +184,12 @@ class ShareGroupsWorkload final : public Workload {
         !verdict.has_tested_too_little ||
         !std::ranges::all_of(state_.spec.share_groups, is_stepped))
       return;
-    state_.run.result.exemptions.push_back(
-        {"some rules of share groups", std::exchange(verdict.reason, {})});
+
+    // The verdict joins the doubts of all checkers, and another's doubt must stand.
+    RunResult& result = state_.run.result;
+    if (checkers::check_shares(result.history, *result.guarantees.log).reason != verdict.reason)
+      return;
+    result.exemptions.push_back({"some rules of share groups", std::exchange(verdict.reason, {})});
     verdict.outcome = checkers::Verdict::Outcome::valid;
     verdict.has_tested_too_little = false;
   }
