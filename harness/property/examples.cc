@@ -49,7 +49,9 @@ bool MachineExamples::passes(std::uint64_t seed,
            (failed_ && finding.anomaly != failed_->rule);
   });
   if (findings.empty()) {
-    ++(run.result.verdict() == harness::RunResult::Outcome::valid ? valid_ : vacuous_);
+    const bool is_valid = run.result.verdict() == harness::RunResult::Outcome::valid &&
+                          !is_incomplete(scenario_, run.result.omissions);
+    ++(is_valid ? valid_ : vacuous_);
     steps_ += run.steps.size();
     return true;
   }

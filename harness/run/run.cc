@@ -492,6 +492,7 @@ void Run::measure_faults() {
   }
 
   for (const auto& [id, words] : sampled_.stated_faults) {
+    if (words.empty()) continue;  // It is a driver's step, which need not hit anything.
     if (std::optional<std::string> why = nemesis_->why_missed(id))
       result.omissions.push_back({words + " was not injected", *std::move(why)});
     else

@@ -52,7 +52,8 @@ DrivenRun drive(const Scenario& scenario, std::uint64_t seed,
   RunResult result = run_scenario(scenario, seed, options);
   if (thrown) std::rethrow_exception(thrown);
   if (!steps) return {std::move(result), scenario, {}};
-  return {std::move(result), with_steps(scenario, *steps), *std::move(steps)};
+  Scenario listed = with_steps(scenario, *steps, result.omissions);
+  return {std::move(result), std::move(listed), *std::move(steps)};
 }
 
 std::vector<std::string> settings_for_driver(std::string_view text,
@@ -64,12 +65,19 @@ std::vector<std::string> settings_for_driver(std::string_view text,
   return settings;
 }
 
-// The test has seen each outcome, so a fault that found nothing to hit is no gap in the test.
-Scenario with_steps(Scenario scenario, const std::vector<PerformedStep>& steps) {
+bool is_incomplete(const Scenario& scenario, const std::vector<Omission>& omissions) {
+  const auto is_required = [](const Omission& one) { return !one.is_random && !one.was_off; };
+  return !tolerates_omissions(scenario) && std::ranges::any_of(omissions, is_required);
+}
+
+// In a list, a step that hits nothing is an omission. So the list tolerates omissions, unless that
+// would hide one of the driven run, and change its verdict.
+Scenario with_steps(Scenario scenario, const std::vector<PerformedStep>& steps,
+                    const std::vector<Omission>& omissions) {
   scenario.steps.clear();
   for (const PerformedStep& performed : steps) scenario.steps.push_back(performed.step);
   if (steps.empty()) scenario.steps = {idle_step()};
-  if (!tolerates_omissions(scenario))
+  if (!tolerates_omissions(scenario) && !is_incomplete(scenario, omissions))
     scenario.tolerate.emplace_back(checkers::anomaly::not_performed);
   return scenario;
 }

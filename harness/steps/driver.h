@@ -78,8 +78,11 @@ DrivenRun drive(const Scenario& scenario, std::uint64_t seed,
 /// Returns the settings with which `text` is read as the scenario of a driver.
 std::vector<std::string> settings_for_driver(std::string_view text,
                                              std::vector<std::string> settings = {});
-/// Returns the scenario that lists the steps.
-Scenario with_steps(Scenario scenario, const std::vector<PerformedStep>& steps);
+/// Returns whether a driven run has omitted something that `scenario` states and requires.
+bool is_incomplete(const Scenario& scenario, const std::vector<Omission>& omissions);
+/// Returns the scenario that lists the steps. `omissions` are those of their run.
+Scenario with_steps(Scenario scenario, const std::vector<PerformedStep>& steps,
+                    const std::vector<Omission>& omissions = {});
 
 /// The width to which an outcome is cut in a line for people.
 inline constexpr std::size_t outcome_columns = 120;

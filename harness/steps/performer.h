@@ -41,8 +41,9 @@ struct StepKind {
   void (*check)(const Scenario& scenario, const Spec& arguments, const std::string& path,
                 Problems& problems) = nullptr;
   /// Is called before the step begins, with the run's own copy of the scenario. It adds what the
-  /// checks must know from then on. May be null.
-  void (*add_to_run)(Scenario& scenario, const Spec& arguments) = nullptr;
+  /// checks must know from then on. Returns: a function that takes it back, which is called if the
+  /// step fails. May be null.
+  std::function<void()> (*add_to_run)(Scenario& scenario, const Spec& arguments) = nullptr;
 };
 
 class StepPerformer {

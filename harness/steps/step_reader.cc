@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "harness/faults/fault_reach.h"
 #include "harness/scenario/scenario_file.h"
@@ -94,8 +95,8 @@ ScenarioStep step_of_fault(FaultSpec fault, const std::string& name) {
 
 }  // namespace
 
-StepReader::StepReader(const Scenario& scenario)
-    : scenario_(scenario), kinds_(scenario.system->step_kinds()) {}
+StepReader::StepReader(Scenario scenario)
+    : scenario_(std::move(scenario)), kinds_(scenario_.system->step_kinds()) {}
 
 std::optional<StepPlan> StepReader::read(const ScenarioStep& step, Problems& problems) const {
   const std::size_t before = problems.count();
@@ -178,7 +179,10 @@ void StepReader::check_fault_step(const FaultSpec& fault, const Source& source) 
   check_fault(scenario_, fault, source.path, problems);
 }
 
-void StepReader::pass(const ScenarioStep& step) {
+void StepReader::pass(const ScenarioStep& step, const std::optional<StepPlan>& plan) {
+  const auto* operation = plan ? std::get_if<planned::Operation>(&*plan) : nullptr;
+  if (operation != nullptr && operation->kind->add_to_run != nullptr)
+    operation->kind->add_to_run(scenario_, operation->arguments);
   if (const std::string name = name_of(step); !name.empty())
     names_.try_emplace(name, Earlier{count_, fault_kind_of(kinds_, step).has_value()});
   ++count_;
@@ -190,8 +194,9 @@ void check_steps(const Scenario& scenario, Problems& problems) {
     return problems.add("step", "a scenario has either steps or [episodes]");
   StepReader reader(scenario);
   for (std::size_t i = 0; i < scenario.steps.size(); ++i) {
-    if (problems.was_read(item_path("step", i))) reader.read(scenario.steps[i], problems);
-    reader.pass(scenario.steps[i]);
+    const ScenarioStep& step = scenario.steps[i];
+    const bool was_read = problems.was_read(item_path("step", i));
+    reader.pass(step, was_read ? reader.read(step, problems) : std::nullopt);
   }
 }
 

@@ -48,13 +48,13 @@ using StepPlan = std::variant<planned::Operation, FaultSpec, planned::Wait, plan
 
 class StepReader {
  public:
-  /// Requires: `scenario` outlives this object.
-  explicit StepReader(const Scenario& scenario);
+  explicit StepReader(Scenario scenario);
 
   /// Reads `step` as the next one. Returns: nothing if it has added to `problems`.
   std::optional<StepPlan> read(const ScenarioStep& step, Problems& problems) const;
-  /// Counts `step` as performed, so that later ones can name it.
-  void pass(const ScenarioStep& step);
+  /// Counts `step` as performed, so that later ones can name it and build on it. `plan` is what
+  /// read() has returned.
+  void pass(const ScenarioStep& step, const std::optional<StepPlan>& plan);
   /// Returns the index of the step with this `as`. Requires: read() has accepted the name.
   std::size_t index_of(const std::string& name) const { return names_.at(name).index; }
 
@@ -69,7 +69,8 @@ class StepReader {
   void check_reference(const std::string& name, bool needs_fault, const Source& source) const;
   void check_fault_step(const FaultSpec& fault, const Source& source) const;
 
-  const Scenario& scenario_;
+  // It has what the steps so far add, whatever their outcomes, because a list has no outcomes.
+  Scenario scenario_;
   const std::vector<const StepKind*> kinds_;
   std::map<std::string, Earlier> names_;
   std::size_t count_ = 0;

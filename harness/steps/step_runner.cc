@@ -68,6 +68,7 @@ void StepRunner::work(Run& run, Deployment& deployment) {
       for (const ScenarioStep& step : listed) perform_listed(step);
     }
     if (options_.drive) {
+      is_driven_ = true;
       Driver driver(*this);
       options_.drive(driver);
     }
@@ -90,7 +91,7 @@ void StepRunner::perform_listed(const ScenarioStep& step) {
   const std::size_t index = performed_.size();
   if (const Result<> performed = perform(step); !performed) {
     progress_.push_back({failed_step(performed.error().detail)});
-    record(step);
+    record(step, std::nullopt);
     run_->result.omissions.push_back(
         {step_label(index, step) + " was not performed", performed.error().detail});
   }
@@ -109,7 +110,7 @@ Result<> StepRunner::perform(const ScenarioStep& step) {
     return Error(Errc::invalid_argument,
                  refusal_of_step(performed_.size(), step, std::move(problems)));
   carry_out(step, *plan);
-  record(step);
+  record(step, plan);
   return {};
 }
 
@@ -131,8 +132,8 @@ void StepRunner::carry_out(const ScenarioStep& step, const StepPlan& plan) {
     progress.end = await(reader_.index_of(awaited->of));
 }
 
-void StepRunner::record(const ScenarioStep& step) {
-  reader_.pass(step);
+void StepRunner::record(const ScenarioStep& step, const std::optional<StepPlan>& plan) {
+  reader_.pass(step, plan);
   const Progress& progress = progress_.back();
   // A performer may end a step at once, but the caller of a named one learns that from `await`.
   const bool is_started = !name_of(step).empty() && !fault_of(*sampled_.scenario.system, step);
@@ -148,10 +149,12 @@ void StepRunner::begin(const ScenarioStep& step, const planned::Operation& opera
   const std::size_t index = progress_.size() - 1;
   progress_[index].timeout = stated_timeout(step);
   tell(step.kind, item_path("step", index) + ": " + step_text(step));
+  std::function<void()> take_back;
   if (operation.kind->add_to_run != nullptr)
-    operation.kind->add_to_run(sampled_.scenario, operation.arguments);
-  performer_->begin(*operation.kind, operation.arguments, [this, index, step](StepOutcome outcome) {
+    take_back = operation.kind->add_to_run(sampled_.scenario, operation.arguments);
+  auto end = [this, index, step, take_back](StepOutcome outcome) {
     if (progress_[index].end) return;
+    if (outcome.kind == StepOutcome::Kind::failed && take_back) take_back();
     if (outcome.kind == StepOutcome::Kind::done) {
       ++operations_done_;
     } else if (run_->events.has_listener()) {
@@ -160,7 +163,8 @@ void StepRunner::begin(const ScenarioStep& step, const planned::Operation& opera
                         .weight = Weight::routine});
     }
     progress_[index].end = std::move(outcome);
-  });
+  };
+  performer_->begin(*operation.kind, operation.arguments, std::move(end));
 }
 
 StepOutcome StepRunner::inject(const ScenarioStep& step, FaultSpec fault) {
@@ -173,19 +177,19 @@ StepOutcome StepRunner::inject(const ScenarioStep& step, FaultSpec fault) {
   sample_step(sampled_, fault);
   add_lists(run_->topology, fault);
 
+  // A driver chooses by the outcomes, so a fault of its own that hits nothing is no omission.
+  const std::string label = is_driven_ ? "" : step_label(performed_.size(), step);
   std::vector<FaultSpec>& faults = sampled_.scenario.faults;
   faults.push_back(std::move(fault));
   const std::optional<NodeNames> hit = nemesis_->begin_appended();
   if (!hit) {
     faults.pop_back();
     const std::string why = "it found no running node, link or file to hit";
-    run_->result.omissions.push_back(
-        {step_label(performed_.size(), step) + " was not injected", why});
+    if (!is_driven_) run_->result.omissions.push_back({label + " was not injected", why});
     return failed_step(why);
   }
   progress_.back().fault = faults.size() - 1;
-  if (hit->empty())
-    sampled_.stated_faults.emplace_back(faults.back().id, step_label(performed_.size(), step));
+  if (hit->empty()) sampled_.stated_faults.emplace_back(faults.back().id, label);
 
   StepOutcome outcome;
   if (has_target(faults.back().kind, faults.back()))

@@ -54,7 +54,7 @@ class StepRunner {
 
   void perform_listed(const ScenarioStep& step);
   void carry_out(const ScenarioStep& step, const StepPlan& plan);
-  void record(const ScenarioStep& step);
+  void record(const ScenarioStep& step, const std::optional<StepPlan>& plan);
   void begin(const ScenarioStep& step, const planned::Operation& operation);
   StepOutcome inject(const ScenarioStep& step, FaultSpec fault);
   void heal(const planned::Heal& healing);
@@ -76,6 +76,7 @@ class StepRunner {
   std::map<std::string, int> faults_by_text_;  // How often each fault has been stated.
   std::uint64_t digest_ = 0;
   std::uint64_t operations_done_ = 0;
+  bool is_driven_ = false;  // Whether the list has ended, and a driver has taken over.
   bool is_discarded_ = false;
 };
 

@@ -297,3 +297,47 @@ def test_a_failure_keeps_only_the_actions_that_it_needs(run, tmp_path):
     shrunk = (tmp_path / "s-seed-1.toml").read_text()
     assert "an operator deleted the records of t-0" in said
     assert shrunk.count("[[action]]") == 1 and "first_partitions" not in shrunk
+
+
+def test_a_step_may_rest_on_an_earlier_action_in_the_saved_scenario_too(tmp_path):
+    text = GROUP.replace('"t" }', '"t", replication = 1 }') + "cluster.brokers = 3\n"
+    move = step("reassign", partition="t-0", replicas=[0, 1])
+    _, end = drive(text, [send(), move, step("kill", node="follower of t-0")])
+    (tmp_path / "saved.toml").write_text(end["scenario"])
+    faultline("run", tmp_path / "saved.toml")
+
+
+def test_a_refused_action_excuses_nothing():
+    text = """cluster.brokers = 3
+topic = [{ name = "t" }]
+producer = [{ name = "w" }]
+"""
+    _, end = drive(text, [send(), step("unclean_leader", "failed", partition="t-0"), send()])
+    assert "not_demanded" not in end["result"]["seeds"][0]
+
+
+def test_a_reset_alone_tests_nothing():
+    _, end = drive(GROUP, [step("reset_offsets", group="g", to="earliest")], status=1)
+    assert end["headline"].startswith("tested nothing")
+
+
+@pytest.mark.parametrize(
+    ("table", "status"),
+    [
+        ("", 0),
+        ('fault = [{ at = "20s", kind = "kill" }]', 1),
+        ('action = [{ at = "20s", do = "preferred_leader", partition = "t-0" }]', 1),
+    ],
+)
+def test_only_the_steps_of_a_driver_may_hit_nothing(table, status, tmp_path):
+    steps = [
+        send(),
+        step("unclean_leader", "failed", partition="t-0"),
+        step("hold_request", request="DeleteTopics"),
+        step("kill", node="broker-0"),
+        step("kill", "failed", node="broker-0"),
+    ]
+    _, end = drive(GROUP + table, steps, status=status)
+    assert len(end["result"]["seeds"][0].get("not_performed", [])) == status
+    (tmp_path / "saved.toml").write_text(end["scenario"])
+    faultline("run", tmp_path / "saved.toml", status=status)

@@ -250,11 +250,12 @@ class DriveSession {
     return JsonReply{Json{{"discarded", Json::object()}}};
   }
 
-  RunInput input_of(const std::string& out) const {
+  RunInput input_of(const std::string& out,
+                    const std::vector<harness::Omission>& omissions = {}) const {
     const std::uint64_t seed = example_->seed;
     RunInput input{
         .file = driven_file,
-        .failure = {.scenario = with_steps(scenario_, example_->steps),
+        .failure = {.scenario = with_steps(scenario_, example_->steps, omissions),
                     .seed = seed,
                     .program = options_.program.name},
         .seeds = {seed, seed},
@@ -279,7 +280,8 @@ class DriveSession {
     as_run.out = out;
     as_run.no_shrink = true;
     const std::chrono::duration<double> taken = std::chrono::steady_clock::now() - example_->began;
-    Json finished = finished_json(as_run, input_of(out), answer, taken.count());
+    Json finished =
+        finished_json(as_run, input_of(out, answer.report.omissions), answer, taken.count());
     example_.reset();
     return finished;
   }

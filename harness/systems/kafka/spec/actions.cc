@@ -327,8 +327,14 @@ void check_first_partitions(const Scenario& scenario, Problems& problems) {
   }
 }
 
-void add_action_to_run(Scenario& scenario, const Spec& arguments) {
-  spec_of(scenario).actions.push_back(arguments.as<ActionStep>().action);
+// Steps overlap, so the action may have another index when it is taken back.
+std::function<void()> add_action_to_run(Scenario& scenario, const Spec& arguments) {
+  std::vector<TimedAction>& actions = spec_of(scenario).actions;
+  return [&actions, added = actions.emplace_back(arguments.as<ActionStep>().action)] {
+    const auto found = std::ranges::find(actions, added);
+    ENSURE(found != actions.end());
+    actions.erase(found);
+  };
 }
 
 std::vector<Problem> problems_of_tables(const Scenario& scenario) {

@@ -26,14 +26,16 @@ bool achieved_anything(const checkers::LogHistory& history) {
 /// Returns whether rules apply to anything else that steps have done: to the records of a
 /// transaction that did not commit, or to the partitions and offsets of a member.
 bool has_checkable_steps(const RunState& state) {
-  const auto is_of_member = [](const checkers::LogOperation& operation) {
+  const checkers::LogHistory& history = state.recorder.history();
+  const auto is_of_member = [&](const checkers::LogOperation& operation) {
     return (operation.kind == checkers::OperationKind::rebalance ||
             operation.kind == checkers::OperationKind::commit) &&
-           operation.outcome == checkers::Outcome::ok && operation.record_count > 0;
+           operation.outcome == checkers::Outcome::ok && operation.record_count > 0 &&
+           history.names.processes.at(operation.process) != operator_name;
   };
   return std::ranges::any_of(state.acknowledged,
                              [](const auto& one) { return !one.second.empty(); }) ||
-         std::ranges::any_of(state.recorder.history().operations, is_of_member);
+         std::ranges::any_of(history.operations, is_of_member);
 }
 
 }  // namespace

@@ -166,10 +166,17 @@ class TimedActionsWorkload final : public Workload, private StepPerformer {
   void stop() override { changed_.notify_all(); }
 
   void check(OmissionList& omissions) override {
+    // The steps of a driver come last. It has seen their outcomes, so they are no omissions.
+    const auto is_action = [](const ScenarioStep& step) {
+      return std::ranges::count(action_step_kinds(), step.kind, &StepKind::name) > 0;
+    };
+    auto listed_left = std::ranges::count_if(state_.scenario.steps, is_action);
     for (const OrderedAction& order : orders_) {
+      const bool is_of_driver = order.is_step && listed_left == 0;
+      if (order.is_step && !is_of_driver) --listed_left;
       const bool is_done = order.effect == ActionEffect::seen;
       omissions.count_action(name_of(order.action.kind), is_done ? 1 : 0);
-      if (is_done || is_cancelled(order)) continue;
+      if (is_done || is_of_driver || is_cancelled(order)) continue;
       omissions.add(OmissionList::Kind::action, {order.label + " " + order.what_is_missing(),
                                                  order.last_error, order.is_accepted});
     }
@@ -181,7 +188,10 @@ class TimedActionsWorkload final : public Workload, private StepPerformer {
     orders_.push_back({{arguments.as<ActionStep>().action},
                        fmt::format("a step ({})", kind.name),
                        /*is_step=*/true,
-                       std::move(end)});
+                       [this, end = std::move(end)](StepOutcome outcome) {
+                         end(std::move(outcome));
+                         state_.topics.resolve_again();  // An action that has failed has left it.
+                       }});
     changed_.notify_all();
   }
 
