@@ -42,6 +42,27 @@ const checkers::LostRecord* lost_subject(const RunResult& result,
   return found == result.log.lost.end() ? nullptr : &*found;
 }
 
+// Counts the records that asked for an acknowledgement, and that `cut` may have removed without
+// losing them: they were sent again, or never acknowledged.
+std::int64_t removed_but_not_lost_max(const RunResult& result, const RunEvent& cut) {
+  std::set<const checkers::LogRecord*> lost;
+  for (const checkers::LostRecord& one : result.log.lost)
+    lost.insert(&result.history.records[one.record]);
+
+  std::int64_t count = 0;
+  for (const checkers::LogOperation& send : result.history.operations) {
+    if (send.kind != checkers::OperationKind::send || send.acks == checkers::Acks::none) continue;
+    if (send.invoked > cut.at) continue;
+    for (const checkers::LogRecord& record : result.history.records_of(send)) {
+      const bool is_below = record.offset != checkers::no_offset && record.offset < cut.offsets[0];
+      if (!is_below && !lost.contains(&record) &&
+          cut.is_about(result.history.subject(record.partition)))
+        ++count;
+    }
+  }
+  return count;
+}
+
 std::vector<LossStep> lossy_truncations(const RunResult& result, std::span<const RunEvent> events,
                                         checkers::Acks acks, const checkers::LostRecord* subject) {
   std::vector<LossStep> steps;
@@ -56,6 +77,9 @@ std::vector<LossStep> lossy_truncations(const RunResult& result, std::span<const
     return result.history.records[lost.record].offset == checkers::no_offset;
   });
   std::map<const LossStep*, std::int64_t> taken;
+  if (acks == checkers::Acks::none) {
+    for (const LossStep& cut : steps) taken[&cut] = removed_but_not_lost_max(result, cut.event);
+  }
   for (const checkers::LostRecord& lost : records) {
     const checkers::LogOperation& send = result.history.operations[lost.send];
     const checkers::LogRecord& record = result.history.records[lost.record];
