@@ -61,7 +61,7 @@ constexpr std::array group_keys{
              "Whether a dead letter has the record's key and value, besides its position."},
     unused("consumer.assignment.interval.ms", &GroupConfig::unused_number, assigns_at_once, 0),
     unused("consumer.assignor.offload.enable", &GroupConfig::unused_flag, assigns_at_once),
-    unused("share.assignor.offload.enable", &GroupConfig::unused_flag, "One thread does all work."),
+    unused("share.assignor.offload.enable", &GroupConfig::unused_flag, assigns_at_once),
     unused("streams.acceptable.recovery.lag", &GroupConfig::unused_wide, no_such_groups, 0),
     unused("streams.assignment.interval.ms", &GroupConfig::unused_number, no_such_groups, 0),
     unused("streams.assignor.name", &GroupConfig::unused_text, no_such_groups),

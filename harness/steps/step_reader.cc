@@ -115,12 +115,12 @@ std::optional<StepPlan> StepReader::read_keys(const ScenarioStep& step,
   if (step.kind == wait_kind.name) return read_arguments<planned::Wait>(source);
   if (step.kind == reject_kind.name) return read_arguments<planned::Reject>(source);
   if (step.kind == await_kind.name) {
-    const auto await = read_arguments<planned::Await>(source);
+    auto await = read_arguments<planned::Await>(source);
     check_reference(await.of, /*needs_fault=*/false, source);
     return await;
   }
   if (step.kind == heal_kind.name) {
-    const auto heal = read_arguments<planned::Heal>(source);
+    auto heal = read_arguments<planned::Heal>(source);
     if (source.node.find("of") != nullptr) check_reference(heal.of, /*needs_fault=*/true, source);
     return heal;
   }
@@ -136,7 +136,7 @@ std::optional<StepPlan> StepReader::read_keys(const ScenarioStep& step,
     return operation;
   }
   if (const std::optional<FaultKind> kind = fault_kind_of(kinds_, step)) {
-    const FaultSpec fault = read_fault_step(*kind, source);
+    FaultSpec fault = read_fault_step(*kind, source);
     if (problems.was_read(source.path)) check_fault_step(fault, source);
     return fault;
   }

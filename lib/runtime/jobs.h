@@ -54,10 +54,4 @@ std::invoke_result_t<Work&> run_job(Jobs& jobs, Duration expected, Work work) {
   return *std::move(job.outcome);
 }
 
-/// Like run_job(), but calls `work()` on this thread if a job is not worthwhile.
-template <class Work>
-std::invoke_result_t<Work&> run_job_if_long(Jobs& jobs, Duration expected, Work work) {
-  return jobs.is_worthwhile(expected) ? run_job(jobs, expected, std::move(work)) : work();
-}
-
 }  // namespace faultline

@@ -276,7 +276,7 @@ def test_merge_and_convert_drop_no_guarantee_silently(folder):
 
 
 def test_a_tolerated_end_without_final_reads_is_not_valid_and_no_failure(folder):
-    words = "run", "misdirected-write", "--seed", 7310001, "--history", "h.jsonl"
+    words = "run", "misdirected-write", "--seed", 7, "--history", "h.jsonl"
     assert "the clients were not checked in 1 seed" in faultline(*words).stdout.split("\n")[0]
     lost = (
         "duplicate unseen lost-write poll-skip int-poll-skip acknowledged-not-durable no-progress"

@@ -55,7 +55,7 @@ Result<> PartitionLog::save_summaries(Closing closing) {
       TRY(segment->remove_summary(context_.eraser(timeout().deadline())));
     if (!needs_summary(*segment)) continue;
     // A stop does not wait for the syncs, of which a log may need thousands.
-    const Result<> saved = segment->save_summary(context_.disk, timeout(), closing == Closing::no);
+    Result<> saved = segment->save_summary(context_.disk, timeout(), closing == Closing::no);
     if (!saved && !content_is_lost(saved.error())) return saved;
     // A bad sector cannot be overwritten, so the next attempt gets a new file.
     if (!saved) TRY(segment->remove_summary(context_.eraser(timeout().deadline())));

@@ -84,7 +84,7 @@ Result<> Segment::remove_summary(const Eraser& eraser, std::int64_t from) {
   if (planned_.next_offset > from) planned_ = {};
   if (summary_reach_ <= from) return {};
   saved_ = {};
-  const Result<> removed = eraser.remove(summary_path_of(path), EraseCause::own_file);
+  Result<> removed = eraser.remove(summary_path_of(path), EraseCause::own_file);
   if (!removed && removed.error() != Errc::not_found) return removed;
   summary_reach_ = 0;
   return {};
@@ -128,7 +128,7 @@ Result<> Segment::rebuild_index(Disk& disk, DiskTimeout timeout) {
   saved_ = {};
   const std::uint64_t end = unloaded_bytes_;
   SparseIndex found(sealed_index_interval_bytes);
-  const Result<> walked =
+  Result<> walked =
       visit_headers(disk, timeout, [&](std::uint64_t position, const BatchHeader& header) {
         found.add(header.base_offset, position, header.newest_record_ms());
         return position + header.bytes < end;

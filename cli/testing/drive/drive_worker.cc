@@ -111,7 +111,7 @@ class DrivenRuns {
 
 Result<std::unique_ptr<DriveWorker>> DriveWorker::start(const harness::Scenario& scenario,
                                                         const Options& options) {
-  const Error failure(Errc::resource_exhausted, "no process could be started");
+  Error failure(Errc::resource_exhausted, "no process could be started");
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return failure;
   const int words = ::memfd_create("stderr", MFD_CLOEXEC);

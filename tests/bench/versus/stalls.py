@@ -68,12 +68,15 @@ def small_writes(found, during, targets):
         for target, values in zip(targets, shared)
     ]
 
+    def wait_for_two(writer, writes):
+        wanted = writes.value + 2
+        wait_for("a small write", lambda: writes.value >= wanted or not writer.is_alive())
+        if not writer.is_alive():
+            raise Failed(f"a writer has ended: {during}")
+
     def wait_for_writes():
         for writer, (_, writes) in zip(writers, shared):
-            wanted = writes.value + 2
-            wait_for("a small write", lambda: writes.value >= wanted or not writer.is_alive())
-            if not writer.is_alive():
-                raise Failed(f"a writer has ended: {during}")
+            wait_for_two(writer, writes)
 
     for writer in writers:
         writer.start()
@@ -93,8 +96,8 @@ def longest_step(address):
     """Returns milliseconds and a task, or nothing if the program lacks the metric."""
     with urllib.request.urlopen(f"http://{address}/metrics", timeout=TIMEOUT_SECONDS) as response:
         page = response.read().decode()
-    seconds = re.search(r"^faultline_longest_step_seconds (\S+)", page, re.M)
-    task = re.search(r'^faultline_longest_step_info\{task="(.*)"', page, re.M)
+    seconds = re.search(r"^faultline_longest_step_seconds (\S+)", page, re.MULTILINE)
+    task = re.search(r'^faultline_longest_step_info\{task="(.*)"', page, re.MULTILINE)
     return [(float(seconds[1]) * 1e3, task[1])] if seconds else []
 
 

@@ -16,8 +16,9 @@ from pathlib import Path
 
 from clusters import Failed, Kafka, free_addresses, run, wait_for
 from confluent_kafka import Producer
-from java import NoJava, fetch_jars
 from measurements import Measurement
+
+from java import NoJava, fetch_jars
 
 TOPIC = "large"
 RECORD_BYTES = 1000

@@ -42,7 +42,7 @@ Node offsets_value(const client::Offsets& offsets) {
   Node table;
   for (const auto& [partition, offset] : offsets)
     table.entries.push_back({to_string(partition), node_of(offset)});
-  return table_of({{"offsets", std::move(table)}});
+  return table_of({{"offsets", table}});
 }
 
 Node partitions_value(const client::PartitionSet& partitions) {

@@ -17,7 +17,8 @@ TEST_CASE("record search: it returns no record that was deleted during its job")
       REQUIRE(node.lead(0).has_value());
       protocol::BatchBuilder builder({.codec = protocol::Codec::lz4});
       for (int i = 0; i < 5; ++i) builder.append(1000 - i, std::nullopt, as_bytes("value"));
-      REQUIRE(node.append_stable(std::move(builder).build().value()).has_value());
+      const auto batch = std::move(builder).build().value();
+      REQUIRE(node.append_stable(batch).has_value());
 
       InlineJobs jobs;
       jobs.meanwhile = [&] { node.log->delete_records_before(start, 5).value(); };

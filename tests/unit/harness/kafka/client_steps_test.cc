@@ -60,7 +60,7 @@ RunResult run_steps(const std::vector<std::string>& settings,
 
 void check_valid(const std::vector<std::string>& settings,
                  const std::function<void(Steps)>& choose) {
-  CHECK(complaints_of(run_steps(settings, choose)) == "");
+  CHECK_THAT(complaints_of(run_steps(settings, choose)), Catch::Matchers::Equals(""));
 }
 
 std::string problems_with(const std::string& step, const std::vector<std::string>& settings = {}) {
@@ -251,7 +251,7 @@ TEST_CASE("client steps: rules of a share group that they leave unchecked are an
     steps.done("kill", "node='broker-0'");
     steps.done("wait", "for='5s'");
   });
-  CHECK(complaints_of(result) == "");
+  CHECK_THAT(complaints_of(result), Catch::Matchers::Equals(""));
   CHECK(std::ranges::count(result.exemptions, "some rules of share groups", &Exemption::subject) ==
         1);
 }
@@ -289,7 +289,7 @@ TEST_CASE("client steps: one that is wrong in any state is refused with its plac
 TEST_CASE("client steps: they contradict a client's own rate, and a bound on stalls") {
   using Catch::Matchers::Contains;
   const std::string send = "do='send', client='w', topic='t'";
-  CHECK(problems_with(send) == "");
+  CHECK_THAT(problems_with(send), Catch::Matchers::Equals(""));
   CHECK_THAT(problems_with(send, {"producer[0].every='5ms'"}), Contains("works at its own rate"));
   CHECK_THAT(problems_with(send, {"liveness.write_stall='5s'"}), Contains("pauses between steps"));
 }
@@ -311,7 +311,7 @@ TEST_CASE("key skew: a fifth of the keys get four fifths of the records, and so 
         for (int i = 0; i < 3; ++i) steps.done("send", "client='w', topic='u', partition=0");
         CHECK(numbers_of(steps.done("read", "topic='u'"), "key") == Numbers{0, 0, 0});
       });
-  CHECK(complaints_of(result) == "");
+  CHECK_THAT(complaints_of(result), Catch::Matchers::Equals(""));
 }
 
 TEST_CASE("key skew and racks: values that cannot apply are refused") {

@@ -158,7 +158,7 @@ void check_random_steps(std::uint64_t seed, const std::vector<std::string>& sett
       run_random_steps(scenario_for_steps(clients_for_random_steps, settings), seed, steps);
   INFO("seed " << seed << "\n" << steps.log);
   result.omissions.clear();  // A fault may hit a client that is idle.
-  CHECK(complaints_of(result) == "");
+  CHECK_THAT(complaints_of(result), Catch::Matchers::Equals(""));
   CHECK(steps.contradictions(result.history).empty());
 }
 

@@ -25,15 +25,16 @@ TEST_CASE("threads: a process that is bound to one processor counts one") {
   CHECK(counted == 1);
 }
 
-TEST_CASE("threads: with one processor, only a long job leaves the reactor's thread") {
+TEST_CASE("threads: with one processor, only long work is worth a job") {
   for (const std::size_t processors : {1U, 2U}) {
     open_world_for(processors)->run([&](Env& env) {
       const auto leaves = [&, reactor = std::this_thread::get_id()](Duration expected) {
         return *run_job(env.jobs, expected,
                         [&]() -> Result<bool> { return std::this_thread::get_id() != reactor; });
       };
-      CHECK(leaves(400us) == (processors > 1));
-      CHECK(leaves(5ms));
+      CHECK(env.jobs.is_worthwhile(400us) == (processors > 1));
+      CHECK(env.jobs.is_worthwhile(5ms));
+      CHECK(leaves(400us));  // Its caller may know no bound for its time.
     });
   }
 }
