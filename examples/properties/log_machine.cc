@@ -11,7 +11,7 @@ using harness::step;
 
 constexpr auto cluster = R"(
 cluster.brokers = 3
-topic = [{ name = "orders" }]
+topic = [{ name = "orders", replication = 2 }]
 producer = [{ name = "writer" }]
 )";
 

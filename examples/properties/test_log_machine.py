@@ -7,7 +7,7 @@ from pytest_faultline import Driver, Outcome
 
 CLUSTER = """
 cluster.brokers = 3
-topic = [{ name = "orders" }]
+topic = [{ name = "orders", replication = 2 }]
 producer = [{ name = "writer" }]
 """
 
