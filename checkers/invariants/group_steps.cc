@@ -46,7 +46,7 @@ std::vector<Finding> GroupWatch::observe(GroupStep step) {
   for (auto& [id, member] : step.members) update(step, id, std::move(member), findings);
   has_begun_ = true;
   for (Finding& finding : findings)
-    finding.also_about.insert(finding.also_about.begin(), {"group", group_});
+    finding.also_about.insert(finding.also_about.begin(), Subject("group", group_));
 
   return findings;
 }
