@@ -728,3 +728,16 @@ def test_a_short_sweep_finds_no_false_alarm():
     cases = [*sweep.runs_alone({"one-broker": named}), *sweep.runs_combined(values, 60, seed=1)]
     totals, _ = sweep.sweep(FAULTLINE, cases, jobs=2)
     assert totals["WRONG"] == 0 and totals["valid"] > len(cases) / 2
+
+
+def test_the_compaction_of_a_topic_that_a_client_has_made_is_no_change_of_a_batch(run):
+    text = settings(log_cleaner_backoff_ms=200, log_retention_check_interval_ms=200) + (
+        """cluster.brokers = 2
+        admin = [{ name = "tester", every = ["1ms", "200ms"], actions = ["test_cleanup"] }]
+        checks.tolerate = ["vacuous"]
+        fault = [
+          { at = "3s", kind = "power_loss", node = "broker-0", restart_after = "0s" },
+          { at = "3700ms", kind = "power_loss", node = "broker-0", restart_after = "0s" },
+        ]"""
+    )
+    assert first_line(run(text, "--seeds=100", duration="3701ms")).startswith("valid")

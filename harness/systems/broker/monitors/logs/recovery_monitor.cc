@@ -110,7 +110,11 @@ void RecoveryMonitor::check_log(const BrokerHost& host, Partition& partition) {
   state_.report(rule_sets::batches, checkers::check_snapshot(now), now.batches->size());
 
   // Set `compacted` only after that check, because a compacted log's batches are contiguous too.
-  now.compacted = state_.topics[partition.topic_partition().topic].compacts;
+  const std::string& topic = partition.topic_partition().topic;
+  now.compacted = compacts(state_.scenario, topic) ||
+                  state_.topic_values(topic, "cleanup.policy", "log.cleanup.policy", "")
+                          .front()
+                          .find("compact") != std::string::npos;
   Recovered& log = recovered_[partition.id()][node];
   log = {
       .log_start = now.log_start, .log_end = now.log_end, .records = std::move(contents.records)};
