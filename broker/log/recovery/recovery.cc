@@ -8,15 +8,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 
 #include "base/endian.h"
 #include "broker/catalog/bugs.h"
-#include "broker/catalog/probes.h"
 #include "broker/log/checkpoint/unrepaired_ranges.h"
 #include "broker/log/recovery/bad_batch.h"
-#include "broker/log/summary/summary_check.h"
-#include "broker/log/trace_points.h"
+#include "broker/log/recovery/summary_use.h"
 #include "runtime/small_files.h"
 #include "runtime/stray.h"
 
@@ -47,7 +44,6 @@ class Recovery {
   Result<std::size_t> walk_segments();
   Result<> skip_summarized(Segment& segment, const LogFiles::SegmentFile& found,
                            std::int64_t must_end_at);
-  void keep_used_summaries();
   Result<> close_walked(Segment& segment);
   Result<std::optional<BatchHeader>> next_durable(BatchWalker& walker) const;
   Result<bool> walk_segment(Segment& segment, std::uint64_t file_bytes, std::int64_t must_end_at);
@@ -222,40 +218,15 @@ Result<std::optional<BatchHeader>> Recovery::next_durable(BatchWalker& walker) c
 // Continues after the batches that the segment's summary covers, if it has a valid one.
 Result<> Recovery::skip_summarized(Segment& segment, const LogFiles::SegmentFile& found,
                                    std::int64_t must_end_at) {
-  if (files_.checkpoint_state != LogFiles::Checkpoint::read ||
-      !files_.has(summary_path_of(found.text())))
-    return {};
-  const std::shared_ptr<File> file = TRY(segment.writable_file(context_.disk, timeout_));
-  const Result<SegmentSummary> summary =
-      read_summary(context_.disk, timeout_, segment.path, *file,
-                   {.file = found,
-                    .epochs = files_.epochs,
-                    .log_start = log_.checkpoint.log_start,
-                    .durable_end = must_end_at,
-                    .producers_end = producers_saved_to_,
-                    .epoch_before = log_.epochs.latest().value_or(0)});
-  if (!summary) {
-    if (!content_is_lost(summary.error())) return summary.error();
-    reachable(probes::summary_ignored);
-    context_.trace.emit(trace_log_summary_ignored,
-                        {{"segment", segment.path}, {"why", to_string(summary.error())}});
-    return {};
-  }
-
-  reachable(probes::summary_used);
-  const std::vector<EpochStart>& epochs = files_.epochs.entries();
-  const auto from = [&](std::int64_t offset) {
-    return std::ranges::lower_bound(epochs, offset, {}, &EpochStart::start_offset);
-  };
-  // The first segment may begin with an epoch that the file still has from an earlier segment.
-  if (const std::optional<std::int32_t> first = files_.epochs.epoch_at(end_))
-    log_.epochs.assign(*first, end_);
-  for (const EpochStart& entry : std::span(from(end_), from(summary->next_offset)))
-    log_.epochs.assign(entry.epoch, entry.start_offset);
-  // The file lacks the epochs below the log start.
-  log_.epochs.assign(summary->last.leader_epoch, summary->next_offset - 1);
-
-  segment.restore(*summary);
+  const SummarySetting setting{.file = found,
+                               .epochs = files_.epochs,
+                               .log_start = log_.checkpoint.log_start,
+                               .durable_end = must_end_at,
+                               .producers_end = producers_saved_to_,
+                               .epoch_before = log_.epochs.latest().value_or(0)};
+  const std::optional<SegmentSummary> summary =
+      TRY(restore_from_summary(context_, timeout_, files_, setting, segment, log_.epochs));
+  if (!summary) return {};
   segment.first_append = context_.clock.now() - age_of(summary->first_timestamp);
   end_ = summary->next_offset;
   return {};
@@ -504,16 +475,6 @@ Result<bool> Recovery::was_begun_by_log(const Segment& segment) {
          std::ranges::count(bytes, 0) == std::ssize(bytes);
 }
 
-// Any other summary is removed, because it could fit again when the log has changed.
-void Recovery::keep_used_summaries() {
-  std::set<std::string> used;
-  for (const auto& segment : log_.segments) {
-    if (segment->has_summary()) used.insert(summary_path_of(segment->path));
-  }
-  std::erase_if(files_.leftovers,
-                [&](const LogFiles::Leftover& file) { return used.contains(path_of(file.name)); });
-}
-
 /// Removes leftover files, and syncs the segments that may not be durable yet.
 Result<> Recovery::make_durable() {
   // A process may have been killed between the rename of a rewritten segment and the sync of its
@@ -586,7 +547,7 @@ Result<RecoveredLog> Recovery::run() {
     files_.leftovers.push_back({std::string(producer_file)});
     log_.saved_producers = {};
   }
-  keep_used_summaries();
+  keep_used_summaries(directory_, log_.segments, files_);
   TRY(make_durable());
 
   // Epochs without batches are only in the epoch file.
