@@ -83,6 +83,12 @@ std::string summary_path_of(std::string_view segment_path) {
   return std::string(segment_path) + std::string(draft_suffix);
 }
 
+bool is_summary_path(std::string_view path) {
+  if (!path.ends_with(draft_suffix)) return false;
+  path.remove_suffix(draft_suffix.size());
+  return SegmentName::parse(path.substr(path.rfind('/') + 1)).has_value();
+}
+
 Slice encode_summary(const SegmentSummary& summary, std::span<const SparseIndex::Entry> index) {
   Buffer file(summary_bytes + empty_index_bytes + index.size() * index_entry_bytes);
   SummaryWriter write{file.data()};

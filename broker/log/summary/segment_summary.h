@@ -57,6 +57,8 @@ inline constexpr std::uint64_t sealed_index_interval_bytes = 64 << 10;
 /// Returns the path of the summary of the segment at `segment_path`. It has the form of a draft's
 /// name, because a program that keeps no summaries must remove them before it changes the log.
 std::string summary_path_of(std::string_view segment_path);
+/// Returns whether summary_path_of() gives this path to a segment. The file may be a draft instead.
+bool is_summary_path(std::string_view path);
 
 /// Returns the whole file. Requires: the entries are in order, and lie below `summary.bytes`.
 Slice encode_summary(const SegmentSummary& summary, std::span<const SparseIndex::Entry> index);

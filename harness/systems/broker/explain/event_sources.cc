@@ -9,6 +9,7 @@
 #include <optional>
 #include <utility>
 
+#include "broker/log/recovery/log_files.h"
 #include "broker/log/summary/segment_summary.h"
 #include "broker/node/broker.h"
 #include "broker/replica/partition_directories.h"
@@ -112,8 +113,10 @@ class EventSources {
         continue;
       }
 
-      const bool of_segment = event.detail.find(".log") != std::string::npos &&
-                              event.detail.find(summary_path_of(".log")) == std::string::npos;
+      // The detail begins with the path, which has no space.
+      const std::string path = event.detail.substr(0, event.detail.find(' '));
+      const bool of_segment =
+          is_name_of_records(path.substr(path.rfind('/') + 1)) && !is_summary_path(path);
       tell_({of_segment ? kind + ".segment" : kind, node,
              impact + (of_segment ? "the log of " + directory : event.detail),
              about::log_of(directory)});

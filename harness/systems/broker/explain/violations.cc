@@ -338,7 +338,7 @@ void add_files(Violation& violation, std::span<const RunEvent> events) {
     if (event.role != RunEvent::Role::lost_file) continue;
     const std::string& path = event.subjects.front().name;
     // A segment's summary or draft holds nothing that is not also elsewhere.
-    if (path.ends_with(summary_path_of(".log"))) continue;
+    if (is_summary_path(path)) continue;
     const std::string folder = path.substr(0, path.find('/'));
     const Subject owner =
         parse_partition_directory(folder) ? about::partition(folder) : about::quorum();

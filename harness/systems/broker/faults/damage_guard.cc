@@ -25,7 +25,7 @@ std::shared_ptr<Partition> running_replica(const BrokerHost& host,
 // The name alone does not tell, because the draft of a repaired segment has the same.
 bool is_summary_of_open_log(const BrokerHost& host, std::string_view path) {
   Broker* const broker = host.broker();
-  if (!path.ends_with(draft_suffix) || broker == nullptr || !broker->config().has_broker_role())
+  if (!is_summary_path(path) || broker == nullptr || !broker->config().has_broker_role())
     return false;
   const Partition* const replica = replica_in(*broker, parent_path(path));
   return replica != nullptr &&

@@ -450,3 +450,13 @@ TEST_CASE("summary: a start from summaries equals a start that walks all batches
   }
   CHECK(starts_that_skip > starts / 3);
 }
+
+TEST_CASE("summary: only the path of a segment's summary is taken for one") {
+  const std::string rewritten = SegmentName{42, 977, 3}.text();
+  for (const std::string& segment : {first_segment, rewritten, "app.log-0/" + rewritten}) {
+    CHECK(is_summary_path(summary_path_of(segment)));
+    CHECK_FALSE(is_summary_path(segment));
+  }
+  for (const std::string_view other : {"t-0/checkpoint", "t-0/notes.log", "quorum/log", ""})
+    CHECK_FALSE(is_summary_path(summary_path_of(other)));
+}
