@@ -38,12 +38,16 @@ class StatedTopic {
     return standard;
   }
 
-  std::vector<std::string_view> stated_values(std::string_view key, std::string_view broker_key,
-                                              std::string_view standard) const {
-    std::vector<std::string_view> values{at_creation(key, broker_key, standard)};
+  std::vector<std::string_view> values(std::string_view key, std::string_view broker_key,
+                                       std::string_view standard) const {
+    if (made_ != nullptr) {
+      if (const auto own = made_->find(std::string(key)); own != made_->end()) return {own->second};
+    }
+
+    std::vector<std::string_view> all{at_creation(key, broker_key, standard)};
     const auto add = [&](const ConfigMap& settings, std::string_view name) {
       if (const auto found = settings.find(name); found != settings.end())
-        values.push_back(found->second.text);
+        all.push_back(found->second.text);
     };
     const bool follows_brokers = own_ == nullptr || !own_->config.contains(key);
     if (follows_brokers) add(spec_.cluster.first_config, broker_key);
@@ -51,15 +55,7 @@ class StatedTopic {
       if (action.topic == name_) add(action.config, key);
       if (action.topic.empty() && follows_brokers) add(action.config, broker_key);
     }
-    return values;
-  }
-
-  std::vector<std::string_view> values(std::string_view key, std::string_view broker_key,
-                                       std::string_view standard) const {
-    if (made_ != nullptr) {
-      if (const auto own = made_->find(std::string(key)); own != made_->end()) return {own->second};
-    }
-    return stated_values(key, broker_key, standard);
+    return all;
   }
 
   std::int64_t batch_limit() const {
@@ -74,7 +70,7 @@ class StatedTopic {
   // A test's topic may have had a different flush.messages value earlier.
   bool syncs() const {
     return (made_ == nullptr || !made_->contains("flush.messages")) &&
-           std::ranges::all_of(stated_values("flush.messages", "log.flush.interval.messages", "1"),
+           std::ranges::all_of(values("flush.messages", "log.flush.interval.messages", "1"),
                                [](std::string_view value) { return value == "1"; });
   }
 
@@ -87,15 +83,14 @@ class StatedTopic {
     }
 
     std::int32_t least = INT32_MAX;
-    for (const std::string_view value :
-         stated_values("min.insync.replicas", "min.insync.replicas", "1"))
+    for (const std::string_view value : values("min.insync.replicas", "min.insync.replicas", "1"))
       least = std::min(least, integer_value<std::int32_t>(value).value_or(1));
     return least;
   }
 
   bool compacts() const {
     if (name_ == metadata::offsets_topic || name_ == metadata::transactions_topic) return true;
-    return std::ranges::any_of(stated_values("cleanup.policy", "log.cleanup.policy", "delete"),
+    return std::ranges::any_of(values("cleanup.policy", "log.cleanup.policy", "delete"),
                                [](std::string_view value) { return value.contains("compact"); });
   }
 
@@ -115,8 +110,8 @@ class StatedTopic {
             .may_lose_committed = may_lose_committed(),
             .compacts = compacts(),
             .has_transactions = has_transactions(scenario_, name_),
-            .has_append_time = std::ranges::contains(
-                stated_values(stamps, broker_stamps, "CreateTime"), "LogAppendTime"),
+            .has_append_time =
+                std::ranges::contains(values(stamps, broker_stamps, "CreateTime"), "LogAppendTime"),
             .has_create_time =
                 std::ranges::contains(values(stamps, broker_stamps, "CreateTime"), "CreateTime"),
             .batch_limit = batch_limit(),
@@ -129,18 +124,17 @@ class StatedTopic {
   std::int64_t lowest(std::string_view key, std::string_view broker_key,
                       std::string_view standard) const {
     std::int64_t limit = INT64_MAX;
-    for (const std::string_view text : stated_values(key, broker_key, standard))
+    for (const std::string_view text : values(key, broker_key, standard))
       limit = std::min(limit, integer_value<std::int64_t>(text).value_or(limit));
     return limit;
   }
 
   bool allows_unclean_election() const {
     constexpr std::string_view key = "unclean.leader.election.enable";
-    if (made_ != nullptr) return values(key, key, "false").front() == "true";
     const auto forces_it = [&](const TimedAction& action) {
       return action.kind == ActionKind::unclean_leader && partition_of(action).topic == name_;
     };
-    return std::ranges::contains(stated_values(key, key, "false"), "true") ||
+    return std::ranges::contains(values(key, key, "false"), "true") ||
            std::ranges::any_of(spec_.actions, forces_it);
   }
 

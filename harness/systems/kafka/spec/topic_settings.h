@@ -41,7 +41,7 @@ std::int32_t min_insync_replicas(const Scenario& scenario, std::string_view topi
 /// Returns whether an admin or an action may change min.insync.replicas of any topic.
 bool minimum_may_change(const Scenario& scenario);
 
-/// Returns whether the topic is compacted at any time of the run.
+/// Returns whether the scenario lets the topic be compacted at any time of the run.
 bool compacts(const Scenario& scenario, std::string_view topic);
 
 /// What clients and checks need to know about one topic. A guarantee is true if all values of a
@@ -57,7 +57,7 @@ struct ResolvedTopic {
   /// Whether the end of its logs may go back without a defect. That loses committed records, but
   /// perhaps none that a client knows of, so the history need not show a loss.
   bool may_lose_committed = false;
-  bool compacts = false;
+  bool compacts = false;  // It stays true if a client ends the compaction, because the gaps stay.
   bool has_transactions = false;
   bool has_append_time = false;
   bool has_create_time = false;  // A broker may take the age of a record from its producer's stamp.

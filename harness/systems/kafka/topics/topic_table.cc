@@ -19,9 +19,17 @@ ResolvedTopic resolve_in(const Scenario& scenario, const TopicTable::Made& made,
   return resolve_topic(scenario, topic, found == made.end() ? nullptr : &found->second);
 }
 
+// `made` has only the latest settings of a topic, so `resolved` remembers an earlier compaction.
+void resolve_anew(const Scenario& scenario, const TopicTable::Made& made, std::string_view topic,
+                  ResolvedTopic& resolved) {
+  const bool was_compacted = resolved.compacts && made.contains(topic);
+  resolved = resolve_in(scenario, made, topic);
+  resolved.compacts = resolved.compacts || was_compacted;
+}
+
 void resolve_each(const Scenario& scenario, const TopicTable::Made& made,
                   std::map<std::string, ResolvedTopic, std::less<>>& topics) {
-  for (auto& [name, resolved] : topics) resolved = resolve_in(scenario, made, name);
+  for (auto& [name, resolved] : topics) resolve_anew(scenario, made, name, resolved);
 }
 
 }  // namespace
@@ -46,8 +54,9 @@ const std::vector<TopicPartition>& TopicTable::partitions_of(
 }
 
 void TopicTable::note_made(const std::string& topic, MadeSettings settings) {
-  const MadeSettings& kept = made_[topic] = std::move(settings);
-  resolved_[topic] = resolve_topic(scenario_, topic, &kept);
+  const bool is_new = made_.insert_or_assign(topic, std::move(settings)).second;
+  if (is_new) resolved_[topic] = {};
+  resolve_anew(scenario_, made_, topic, resolved_[topic]);
 }
 
 void TopicTable::note_grown(const std::string& topic, std::int32_t total) {

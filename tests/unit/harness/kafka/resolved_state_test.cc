@@ -71,6 +71,34 @@ TEST_CASE("topic table: a topic is resolved again when a client makes or changes
   CHECK_FALSE(made.retention_bytes.has_value());
 }
 
+TEST_CASE("topic table: each setting of a topic that a client has made replaces the brokers'") {
+  const Scenario scenario = with_changing_topics();
+  TopicTable topics(scenario);
+  topics.note_made("made", {{"cleanup.policy", "compact"},
+                            {"min.insync.replicas", "1"},
+                            {"message.timestamp.type", "LogAppendTime"},
+                            {"max.message.bytes", "700"},
+                            {"segment.bytes", "500"}});
+  const ResolvedTopic& made = topics["made"];
+  CHECK(made.compacts);
+  CHECK(made.min_insync_replicas == 1);
+  CHECK(made.has_append_time);
+  CHECK_FALSE(made.has_create_time);
+  CHECK(made.message_limit == 700);
+  CHECK(made.batch_limit == 500);
+}
+
+TEST_CASE("topic table: a topic still counts as compacted after a client has changed its policy") {
+  const Scenario scenario = with_changing_topics();
+  TopicTable topics(scenario);
+  topics.note_made("made", {{"cleanup.policy", "delete"}});
+  CHECK_FALSE(topics["made"].compacts);
+  topics.note_made("made", {{"cleanup.policy", "compact"}});
+  topics.note_made("made", {{"cleanup.policy", "delete"}});
+  topics.resolve_again();
+  CHECK(topics["made"].compacts);
+}
+
 TEST_CASE("topic table: a fault that takes the position of a removed one is noticed") {
   Scenario scenario = with_changing_topics();
   const TopicTable topics(scenario);

@@ -9,7 +9,6 @@
 #include "harness/systems/broker/monitors/logs/compacted_replica.h"
 #include "harness/systems/broker/monitors/logs/exemptions.h"
 #include "harness/systems/broker/monitors/logs/log_snapshots.h"
-#include "harness/systems/kafka/spec/topic_settings.h"
 #include "harness/systems/kafka/workloads/payload.h"
 
 namespace faultline::harness {
@@ -110,11 +109,7 @@ void RecoveryMonitor::check_log(const BrokerHost& host, Partition& partition) {
   state_.report(rule_sets::batches, checkers::check_snapshot(now), now.batches->size());
 
   // Set `compacted` only after that check, because a compacted log's batches are contiguous too.
-  const std::string& topic = partition.topic_partition().topic;
-  now.compacted = compacts(state_.scenario, topic) ||
-                  state_.topic_values(topic, "cleanup.policy", "log.cleanup.policy", "")
-                          .front()
-                          .find("compact") != std::string::npos;
+  now.compacted = state_.topics[partition.topic_partition().topic].compacts;
   Recovered& log = recovered_[partition.id()][node];
   log = {
       .log_start = now.log_start, .log_end = now.log_end, .records = std::move(contents.records)};
