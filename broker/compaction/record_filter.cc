@@ -31,8 +31,11 @@ bool RecordFilter::is_last(const BatchView& batch) const {
 
 // The size limit is tripled because records can grow. If an earlier pass changed the batch's base
 // timestamp, a record of seven bytes may have grown by up to nine bytes.
-Result<protocol::RecordIterator> RecordFilter::records_of(const BatchView& batch) const {
-  return protocol::RecordIterator::open(batch, 3 * protocol::decompressed_bytes_max_default);
+Result<protocol::RecordIterator> RecordFilter::records_of(const BatchView& batch) {
+  protocol::RecordIterator records =
+      TRY(protocol::RecordIterator::open(batch, 3 * protocol::decompressed_bytes_max_default));
+  plain_bytes_read_ += records.plain_bytes();
+  return records;
 }
 
 // --- the first reading ---

@@ -77,6 +77,8 @@ class RecordFilter {
   std::int64_t last_horizon_ms() const { return last_horizon_ms_; }
   /// Returns the number of tombstones and markers purged so far.
   std::int64_t purged_count() const { return purged_count_; }
+  /// Returns the size, after decompression, of the records that note() and apply() have read.
+  std::uint64_t plain_bytes_read() const { return plain_bytes_read_; }
 
  private:
   /// The base offsets of a producer's last batches. Unused entries are -1.
@@ -89,7 +91,7 @@ class RecordFilter {
   void note_producer(const BatchView& batch);
   bool holds_producer_state(const BatchView& batch) const;
   bool is_last(const BatchView& batch) const;
-  Result<protocol::RecordIterator> records_of(const BatchView& batch) const;
+  Result<protocol::RecordIterator> records_of(const BatchView& batch);
   std::optional<std::int64_t> own_horizon(const BatchView& batch) const;
   bool is_purge_due(const BatchView& batch, const Moment& moment) const;
   std::int64_t keep_until(const BatchView& batch, const Moment& moment);
@@ -108,6 +110,8 @@ class RecordFilter {
   std::set<replication::ProducerId> needs_marker_;
   std::int64_t last_horizon_ms_ = -1;
   std::int64_t purged_count_ = 0;
+  // Both change this member.
+  std::uint64_t plain_bytes_read_ = 0;
 };
 
 }  // namespace faultline::compaction

@@ -75,6 +75,8 @@ class RecordIterator {
   Result<bool> next(RawRecord& record);
   std::int64_t offset_of(const RawRecord& record) const;
   std::int64_t timestamp_of(const RawRecord& record) const;
+  /// Returns the size of all records after decompression.
+  std::size_t plain_bytes() const { return records_.size(); }
 
  private:
   RecordIterator(BatchView batch, Slice records)

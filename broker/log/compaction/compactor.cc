@@ -1,4 +1,4 @@
-// A pass reads and writes on the broker's thread, and filters each read in a job. Beside the keys,
+// A pass reads and writes on the broker's thread, and filters each read in jobs. Beside the keys,
 // it holds its buffers, one decompressed batch, and 100 bytes for each producer. A filler never
 // crosses leader epochs.
 //
@@ -7,6 +7,7 @@
 #include "broker/log/compaction/compactor.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "broker/log/compaction/log_rewrite.h"
@@ -22,6 +23,9 @@ namespace {
 // small, so that they need no other thread.
 constexpr std::size_t pass_read_bytes_max = 64 << 10;
 constexpr std::size_t pass_write_bytes_max = 16 << 10;
+// A small read can decompress to gigabytes, and no header says so. A job therefore takes no further
+// batch once it has read this much. A single batch is not divided.
+constexpr std::uint64_t job_plain_bytes_max = 256 << 10;
 constexpr Duration time_per_key = 100ns;  // For its digest, and its slot in the map.
 
 std::int64_t in_ms(Duration time) {
@@ -77,11 +81,18 @@ class Compactor::Pass {
   }
 
  private:
-  /// The batches of one read.
+  /// The batches of one read that are still to be filtered.
   struct Run {
-    std::int64_t offset = 0;
-    std::vector<compaction::InputBatch> batches{};
-    Duration filter_time{};  // An estimate.
+    std::int64_t offset = 0;  // Where the read began.
+    std::span<const compaction::InputBatch> batches{};
+
+    /// Returns an estimate.
+    Duration filter_time() const {
+      Duration time{};
+      for (const compaction::InputBatch& found : batches)
+        time += protocol::time_to_read(found.batch) + time_per_key * found.batch.count();
+      return time;
+    }
   };
   struct Removal {
     std::int64_t offset;
@@ -102,8 +113,8 @@ class Compactor::Pass {
     return {};
   }
 
-  /// Calls `visit` for each read until `visit` returns false.
-  Result<> read(std::int64_t offset, std::int64_t end, Result<bool> (Pass::*visit)(const Run&)) {
+  /// Calls `visit` until it has taken all batches of each read, or returns false.
+  Result<> read(std::int64_t offset, std::int64_t end, Result<bool> (Pass::*visit)(Run&)) {
     while (offset < end) {
       const Result<ReadResult> found =
           log_.read(offset, {.upper_bound = end, .max_bytes = read_bytes_});
@@ -111,14 +122,16 @@ class Compactor::Pass {
       if (!found) return found.error();
       ENSURE(found->next_offset > offset);
 
-      Run run{offset};
+      std::vector<compaction::InputBatch> batches;
       for (const Slice& bytes : found->batches) {
         const protocol::BatchView batch = TRY(protocol::BatchView::parse(bytes));
-        run.batches.push_back(compaction::look_up(batch, log_.producers().transactions()));
-        run.filter_time += protocol::time_to_read(batch) + time_per_key * batch.count();
+        batches.push_back(compaction::look_up(batch, log_.producers().transactions()));
       }
-      TRY(pacer_.step(found->bytes));
-      if (!TRY((this->*visit)(run))) return {};
+      std::size_t unpaced_bytes = found->bytes;
+      for (Run run{offset, batches}; !run.batches.empty();) {
+        TRY(pacer_.step(std::exchange(unpaced_bytes, 0)));
+        if (!TRY((this->*visit)(run))) return {};
+      }
 
       offset = found->next_offset;
       bytes_read_ += static_cast<std::int64_t>(found->bytes);
@@ -152,32 +165,42 @@ class Compactor::Pass {
     return may_join(compactor_.facts_of(*rewrite_.draft()), segment, bytes_max, period_ms);
   }
 
-  Result<bool> note(const Run& run) {
-    const bool has_room =
-        TRY(run_job(compactor_.host_.jobs, run.filter_time, [&]() -> Result<bool> {
-          for (const compaction::InputBatch& found : run.batches) {
-            if (!TRY(filter_.note(found))) return false;
-          }
-          return true;
-        }));
-    TRY(check_from(run.offset));
-    return has_room;
-  }
-
-  Result<bool> apply(const Run& run) {
-    const compaction::Moment moment = compactor_.moment();
-    std::vector<protocol::BatchView> kept;
-    TRY(run_job(compactor_.host_.jobs, 2 * run.filter_time, [&]() -> Result<> {
-      for (const compaction::InputBatch& found : run.batches)
-        kept.push_back(TRY(filter_.apply(found, moment)));
-      return {};
+  /// Takes as many batches from the front of `run` as one job may filter, and calls `filter` for
+  /// each in that job. Returns false as soon as `filter` does.
+  template <class Filter>
+  Result<bool> filter_in_job(Run& run, Duration expected, Filter filter) {
+    const bool goes_on = TRY(run_job(compactor_.host_.jobs, expected, [&]() -> Result<bool> {
+      const std::uint64_t limit = filter_.plain_bytes_read() + job_plain_bytes_max;
+      while (!run.batches.empty() && filter_.plain_bytes_read() < limit) {
+        if (!TRY(filter(run.batches.front()))) return false;
+        run.batches = run.batches.subspan(1);
+      }
+      return true;
     }));
     TRY(check_from(run.offset));
+    return goes_on;
+  }
+
+  Result<bool> note(Run& run) {
+    return filter_in_job(run, run.filter_time(), [this](const compaction::InputBatch& found) {
+      return filter_.note(found);
+    });
+  }
+
+  Result<bool> apply(Run& run) {
+    const compaction::Moment moment = compactor_.moment();
+    const std::span<const compaction::InputBatch> batches = run.batches;
+    std::vector<protocol::BatchView> kept;
+    const auto keep = [&](const compaction::InputBatch& found) -> Result<bool> {
+      kept.push_back(TRY(filter_.apply(found, moment)));
+      return true;
+    };
+    TRY(filter_in_job(run, 2 * run.filter_time(), keep));
 
     for (const auto [offset, newest] : std::exchange(removals_, {}))
       emit_event(log_.context().trace, RecordCompacted{log_.directory(), offset, newest});
     for (std::size_t i = 0; i < kept.size(); ++i) {
-      records_removed_ += run.batches[i].batch.count() - kept[i].count();
+      records_removed_ += batches[i].batch.count() - kept[i].count();
       TRY(pacer_.step(compaction::is_filler(kept[i]) ? 0 : kept[i].size()));
       TRY(rewrite_.add(kept[i]));
     }

@@ -405,3 +405,34 @@ TEST_CASE("compactor: it removes nothing more if the policy changes during any o
     REQUIRE(node.log->size_bytes() == *bytes_then);
   }
 }
+
+TEST_CASE("compactor: a read that decompresses to many times its size is divided among jobs") {
+  constexpr int batch_count = 12;
+  const auto jobs_for = [](std::size_t value_bytes) {
+    CompactedLog node;
+    node.config.segment_bytes = 1 << 20;
+    node.log->configure(node.config).value();
+    for (int i = 0; i < batch_count; ++i) {
+      const std::string value(value_bytes, static_cast<char>('a' + i));
+      const std::string records = "same=" + value + " k" + std::to_string(i % 5) + "=" + value;
+      const auto batch = keyed_batch(records, {.codec = protocol::Codec::zstd});
+      REQUIRE(node.append_stable(batch.bytes()).has_value());
+    }
+    REQUIRE(node.log->size_bytes() < 16 << 10);  // One read has all batches.
+
+    const CompactedLog::Table before = node.table();
+    int jobs = 0;
+    node.jobs.meanwhile = [&] { ++jobs; };
+    REQUIRE(node.compact().has_value());
+    CHECK((node.table() == before));
+    int records = 0;
+    for (const protocol::BatchView& batch : node.batches()) records += batch.count();
+    CHECK(records == 6);
+    return jobs;
+  };
+
+  // A pass reads the log twice. A header repeats each value, so a batch has four times its size.
+  CHECK(jobs_for(100) == 2);
+  CHECK(jobs_for(40'000) == batch_count);
+  CHECK(jobs_for(100'000) == 2 * batch_count);
+}
