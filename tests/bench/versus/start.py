@@ -7,6 +7,7 @@ maps. The page cache is left as it is. The kill follows a further write of a ten
 
 import contextlib
 import os
+import shutil
 import socket
 import subprocess
 import sys
@@ -21,8 +22,9 @@ from measurements import Measurement
 from java import NoJava, fetch_jars
 
 TOPIC = "large"
-RECORD_BYTES = 1000
 BATCH_BYTES = 16384  # the Java client's default
+RECORD_BYTES = 16000  # A start reads batches, not records, and Python is slow with many records.
+QUEUED_RECORDS = 3000
 TIMEOUT_SECONDS = 1800
 
 
@@ -61,7 +63,7 @@ def running(node):
         process.wait()
 
 
-def write(address, count):
+def write(process, address, count):
     """Returns when `count` records are acknowledged. The broker may still be starting."""
     errors = []
     producer = Producer(
@@ -80,13 +82,23 @@ def write(address, count):
             "log_level": 0,
         }
     )
+
+    def wait_until_queued(at_most):
+        while len(producer) > at_most and not errors:
+            if process.poll() is not None:
+                raise Failed(f"the broker has ended with {process.returncode} during a write")
+            if at_most:
+                producer.poll(0.005)
+            else:
+                producer.flush(1)
+        if errors:
+            raise Failed(f"a record was not acknowledged: {errors[0]}")
+
     value = os.urandom(RECORD_BYTES)
     for _ in range(count):
-        while len(producer) >= 50_000:
-            producer.poll(0.01)
+        wait_until_queued(QUEUED_RECORDS)
         producer.produce(TOPIC, value, partition=0)
-    if producer.flush(TIMEOUT_SECONDS) or errors:
-        raise Failed(f"a record was not acknowledged: {errors[:1] or 'no response'}")
+    wait_until_queued(0)
 
 
 def wait_for_port(process, address):
@@ -109,19 +121,22 @@ def timed_start(node, case, log_bytes, measurements):
     began = time.monotonic()
     with running(node) as process:
         wait_for_port(process, node.address)
-        write(node.address, 1)
+        write(process, node.address, 1)
         milliseconds, read = (time.monotonic() - began) * 1e3, bytes_read(process)
         measurements += [
             Measurement(f"{case}: first acknowledged record", milliseconds, "ms"),
             Measurement(f"{case}: bytes read", read / 1e6, "MB"),
             Measurement(f"{case}: share of the log", 100 * read / log_bytes, "%"),
         ]
-        yield
+        yield process
 
 
 def measure(make_node, options):
     records = max(int(options.gigabytes * 1e9) // RECORD_BYTES, 10)
     measurements = []
+    needed, free = 1.2 * options.gigabytes, shutil.disk_usage(options.dir).free / 1e9
+    if free < needed:
+        raise Failed(f"{options.dir} has {free:.1f} GB free, and needs {needed:.1f}; use --dir")
     with tempfile.TemporaryDirectory(prefix="faultline-", dir=options.dir) as directory:
         node = make_node(Path(directory))
         print(f"{node.name}: writing {options.gigabytes:g} GB ...", file=sys.stderr)
@@ -129,11 +144,11 @@ def measure(make_node, options):
             wait_for_port(process, node.address)
             create = "topic", "create", TOPIC, "--partitions", 1, "--replication-factor", 1
             wait_for("the topic", lambda: run(options.program, *create, "-b", node.address) or True)
-            write(node.address, records)
+            write(process, node.address, records)
             process.terminate()
             process.wait(TIMEOUT_SECONDS)
-        with timed_start(node, "clean start", records * RECORD_BYTES, measurements):
-            write(node.address, records // 10)
+        with timed_start(node, "clean start", records * RECORD_BYTES, measurements) as process:
+            write(process, node.address, records // 10)
         records += records // 10
         with timed_start(node, "after kill -9", records * RECORD_BYTES, measurements):
             pass
