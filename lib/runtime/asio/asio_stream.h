@@ -70,7 +70,8 @@ class AsioStream final : public Stream, private TransferThreads {
     if (may_hold_data_) {
       TRY(let_others_run());
       const ssize_t count = receive_now(descriptor(), buffer);
-      if (count >= 0) return note_read(static_cast<std::size_t>(count), buffer.size());
+      if (count == 0) return end_of_stream();
+      if (count > 0) return note_read(static_cast<std::size_t>(count), buffer.size());
       if (errno != EAGAIN) return broken(errno);
     }
 
@@ -80,7 +81,7 @@ class AsioStream final : public Stream, private TransferThreads {
                             operation.callback());
       const Wake why = wait(operation, deadline);
       if (closed_) return Error(Errc::closed);
-      if (operation.error() == boost::asio::error::eof) return std::size_t{0};
+      if (operation.error() == boost::asio::error::eof) return end_of_stream();
       if (!operation.error()) return note_read(operation.bytes(), buffer.size());
       if (!operation.aborted()) return broken(operation.error().value());
       TRY(to_result(why));
@@ -269,6 +270,15 @@ class AsioStream final : public Stream, private TransferThreads {
   Error broken(int number) {
     broken_ = true;
     return stream_error(number);
+  }
+
+  // A write may have taken the kernel's one report of a reset, and its fiber may not know that yet.
+  // Without our own shutdown, only a failure ends both directions, which poll() keeps reporting.
+  Result<std::size_t> end_of_stream() {
+    pollfd state{.fd = descriptor(), .events = 0, .revents = 0};
+    if (broken_ || (operations_ > 0 && !write_ended_ && poll(&state, 1, 0) > 0))
+      return broken(ECONNRESET);
+    return std::size_t{0};
   }
 
   void cancel() {

@@ -170,7 +170,6 @@ TEST_CASE("transfers: a read that waits for many bytes sees the end of the strea
   });
 }
 
-// Each direction has its own connection, because the kernel tells only one call of a reset.
 TEST_CASE("transfers: a reset ends a large read or a large write, at either end") {
   for (const bool is_own : {false, true}) {
     for (const bool reads : {false, true}) {
@@ -190,6 +189,54 @@ TEST_CASE("transfers: a reset ends a large read or a large write, at either end"
       });
     }
   }
+}
+
+// The kernel tells only one call of a reset.
+TEST_CASE(
+    "transfers: a reader tells a reset from an end, also if a write has met the reset first") {
+  for (const IoBackend backend : available_backends()) {
+    for (const bool is_reset : {true, false}) {
+      CAPTURE(static_cast<int>(backend), is_reset);
+      open_world_for(2, backend)->run([&](Env& env) {
+        const ConnectedPair pair(env);
+        if (is_reset) pair.client->reset();
+        if (!is_reset) REQUIRE(pair.client->shutdown_write());
+        while (!pair.server->peer_has_ended()) REQUIRE(yield());
+
+        std::latch has_sent(1);
+        std::latch has_read(1);
+        TaskGroup fibers(env.tasks);
+        fibers.spawn("writer", [&] {
+          CHECK(pair.server->transfers()->run([&](SocketCalls& socket) {
+            socket.send(as_bytes("x"));
+            has_sent.count_down();
+            has_read.wait();
+          }));
+        });
+        REQUIRE(yield());
+        has_sent.wait();
+        Buffer buffer(1);
+        const Result<std::size_t> read = pair.server->read_some(buffer.bytes(), test_deadline(env));
+        has_read.count_down();
+        CHECK(read.error().code == (is_reset ? Errc::connection_reset : Errc::none));
+        fibers.join();
+      });
+    }
+  }
+}
+
+TEST_CASE("transfers: a waiting reader sees a reset that a write has met first") {
+  with_each_pair([](Env& env, ConnectedPair& pair) {
+    Buffer buffer(large_bytes);
+    TaskGroup fibers(env.tasks);
+    fibers.spawn("reader", [&] {
+      CHECK(pair.server->read_some(buffer.bytes(), no_deadline).error() == Errc::connection_reset);
+    });
+    REQUIRE(yield());
+    pair.client->reset();
+    while (write_all(*pair.server, test_pattern(large_bytes), no_deadline)) continue;
+    fibers.join();
+  });
 }
 
 TEST_CASE("transfers: a damaged record ends a large read after the bytes before it") {
