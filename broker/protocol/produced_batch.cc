@@ -105,6 +105,14 @@ Result<ProducedBatch> check_records(const BatchView& batch, Bytes records,
   return ProducedBatch{batch, max_timestamp, std::move(rejection)};
 }
 
+Result<Slice> plain_records(const BatchView& batch, const ProduceRules& rules) {
+  if (batch.codec() == Codec::none) return batch.records();
+  Result<Slice> plain =
+      decompress_produced(batch.codec(), batch.records(), rules.decompressed_bytes_max);
+  if (plain.error() != Errc::too_large) return plain;
+  return Error(Errc::resource_exhausted, plain.error().detail);
+}
+
 /// Returns `batch` compressed with the topic's codec. `plain` holds the batch's decompressed
 /// records.
 Result<BatchView> recompress(const BatchView& batch, const Slice& plain,
@@ -135,9 +143,7 @@ Result<ProducedBatch> check_produced(const Slice& records, const ProduceRules& r
   }
 
   TRY(check_header(batch, rules));
-  Slice plain = batch.records();
-  if (batch.codec() != Codec::none)
-    plain = TRY(decompress_produced(batch.codec(), plain, rules.decompressed_bytes_max));
+  const Slice plain = TRY(plain_records(batch, rules));
   ProducedBatch produced = TRY(check_records(batch, plain, rules));
   produced.batch = TRY(recompress(batch, plain, rules));
   return produced;
@@ -146,6 +152,7 @@ Result<ProducedBatch> check_produced(const Slice& records, const ProduceRules& r
 ErrorCode produce_error_code(Errc code) {
   switch (code) {
     case Errc::corrupt: return ErrorCode::corrupt_message;
+    case Errc::resource_exhausted:
     case Errc::too_large: return ErrorCode::message_too_large;
     case Errc::unsupported: return ErrorCode::unsupported_compression_type;
     case Errc::malformed: return ErrorCode::invalid_record;

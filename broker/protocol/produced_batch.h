@@ -52,8 +52,8 @@ struct ProducedBatch {
 /// they form another batch.
 ///
 /// Errors (see produce_error_code()): malformed (not a batch that a client may send); corrupt
-/// (wrong checksum); too_large (as received, decompressed or recompressed); unsupported (the
-/// compression codec).
+/// (wrong checksum); too_large (as received or recompressed); resource_exhausted (it needs more
+/// than `decompressed_bytes_max`); unsupported (the compression codec).
 Result<ProducedBatch> check_produced(const Slice& records, const ProduceRules& rules);
 
 /// Returns the error code for a client whose batch was refused with `code`.

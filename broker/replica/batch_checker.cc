@@ -47,13 +47,13 @@ Result<protocol::ProducedBatch> BatchChecker::check(Jobs& jobs, const Slice& rec
   const std::size_t usual_bytes = decompressed_bytes_max_ / 4 / usual_checks_max;
   if (plain_bytes <= small_bytes / 2) {
     Result<protocol::ProducedBatch> checked = check_within(small_bytes, nullptr);
-    if (checked || checked.error() != Errc::too_large) return checked;
+    if (checked.error() != Errc::resource_exhausted) return checked;
     plain_bytes = 2 * small_bytes;
   }
   if (batch->size() <= usual_bytes) {
     plain_bytes = std::min(plain_bytes, usual_bytes);
     Result<protocol::ProducedBatch> checked = check_within(usual_bytes, &usual_checks_);
-    if (checked || checked.error() != Errc::too_large) return checked;
+    if (checked.error() != Errc::resource_exhausted) return checked;
   }
   plain_bytes = decompressed_bytes_max_ / 2;
   return check_within(decompressed_bytes_max_, &large_checks_);

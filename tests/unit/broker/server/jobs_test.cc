@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <deque>
 #include <set>
 
 #include "broker/catalog/probes.h"
@@ -150,6 +151,53 @@ TEST_CASE("produce jobs: their time counts against the request quota") {
       });
     }
   }
+}
+
+TEST_CASE("produce jobs: a check is repeated only if it needs more room to decompress") {
+  const auto jobs_until_refusal = [](const Slice& batch, const protocol::ProduceRules& rules) {
+    sim::World world({.trace_keep = sim::TraceKeep::all});
+    ErrorCode code = ErrorCode::none;
+    world.add_node("node", {}, [&](Env& env) {
+      BatchChecker checker;
+      checker.limit_decompression(16 << 20);
+      code = protocol::produce_error_code(checker.check(env.jobs, batch, rules).error().code);
+    });
+    world.run_for(1h);
+    CHECK(code == ErrorCode::message_too_large);
+    const sim::RunLog log = world.take_log();
+    return std::ranges::count(log.records(), sim::TraceKind::job_begin, &sim::TraceRecord::kind);
+  };
+  CHECK(jobs_until_refusal(noisy_batch("", 14'000, protocol::Codec::gzip),
+                           {.batch_bytes_max = 10'000, .stored_as = protocol::Codec::lz4}) == 1);
+  CHECK(jobs_until_refusal(inflating_batch(17 << 20), {}) == 2);  // The first is no job.
+}
+
+TEST_CASE("produce jobs: early checks leave memory to the requests of other producers") {
+  BrokerConfig config = test_config();
+  config.socket_request_max_bytes = 1'100'000;
+  config.topic_defaults.max_message_bytes = 40'000;
+  config.queued_max_request_bytes = 4'000'000;
+  // The checks of such batches take long, and run one at a time.
+  const Slice slow = batch_of(
+      {std::string(2'200'000, 'x'), std::string(as_text(noisy_batch("", 20'000, {}).bytes()))},
+      some_time_ms, {.codec = protocol::Codec::zstd});
+  BrokerWorld(config).as_client([&](Env& env) {
+    RawClient client(env);
+    create_topic(client, "slow", 1, {{"compression.type", "lz4"}});
+    create_topic(client, "t");
+    std::deque<RawClient> others;
+    while (others.size() < 45) others.emplace_back(env);
+    for (RawClient& other : others) other.send(produce_request("slow", 0, slow), newest_produce);
+    sleep_until(env.clock.now() + 20ms).value();
+
+    // This request needs about a tenth of the memory for appends.
+    protocol::ProduceRequest request = produce_request("t", 0, batch_of({"x"}));
+    for (std::int32_t i = 1; i < 200; ++i) request.topic_data[0].partition_data.push_back({i, {}});
+    const Time begin = env.clock.now();
+    const auto response = client.call(request, newest_produce);
+    CHECK(response.responses.at(0).partition_responses.at(0).error_code == ErrorCode::none);
+    CHECK(env.clock.now() - begin < 100ms);
+  });
 }
 
 TEST_CASE("produce jobs: few checks hold decompressed bytes, also if their callers are cancelled") {
