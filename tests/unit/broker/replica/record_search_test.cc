@@ -32,3 +32,23 @@ TEST_CASE("record search: it returns no record that was deleted during its job")
     }
   }
 }
+
+TEST_CASE("record search: a small batch is searched in a job, because it may expand greatly") {
+  struct ReluctantJobs : InlineJobs {
+    bool is_worthwhile(Duration /*expected*/) override { return false; }
+  };
+  LogFixture node;
+  REQUIRE(node.lead(0).has_value());
+  protocol::BatchBuilder builder({.codec = protocol::Codec::zstd});
+  builder.append(1000, std::nullopt, as_bytes(std::string(1 << 20, 'x')));
+  REQUIRE(node.append_stable(std::move(builder).build().value()).has_value());
+
+  ReluctantJobs jobs;
+  int count = 0;
+  jobs.meanwhile = [&] { ++count; };
+  node.in_fiber([&] {
+    CHECK(first_record_since(jobs, *node.log, 0, 1).value().has_value());
+    CHECK(newest_record(jobs, *node.log, 1).value().has_value());
+  });
+  CHECK(count == 2);
+}

@@ -15,6 +15,7 @@ using protocol::FetchResponse;
 struct SessionClient {
   RawClient& client;
   FetchRequest next{};
+  std::int32_t min_bytes = 1;
 
   SessionClient& name(std::int32_t partition, std::int64_t offset, std::int32_t leader_epoch = -1) {
     next.topics.push_back({"t", {}, {at_offset(partition, offset)}});
@@ -27,7 +28,7 @@ struct SessionClient {
   }
   void send(std::int32_t max_wait_ms = 0) {
     next.session_epoch = next.session_id == 0 ? 0 : next.session_epoch + 1;
-    next.min_bytes = 1;
+    next.min_bytes = min_bytes;
     next.max_wait_ms = max_wait_ms;
     client.send(next, fetch_by_name);
     next.topics.clear();
@@ -90,6 +91,29 @@ TEST_CASE(
     // An error is repeated in every response.
     for (int i = 0; i < 2; ++i) REQUIRE(reported_in(session.fetch()) == Indexes{0, 1});
     REQUIRE(session.forget(0).forget(1).fetch().session_id == 0);
+  });
+}
+
+TEST_CASE("fetch session: a consumer with many active partitions still waits for its min_bytes") {
+  constexpr std::int32_t partitions = 120;
+  BrokerWorld broker;
+  broker.as_client([&](Env& env) {
+    RawClient writer(env);
+    RawClient reader(env);
+    REQUIRE(create_topic(writer, "t", partitions) == ErrorCode::none);
+    SessionClient session{reader};
+    for (std::int32_t i = 0; i < partitions; ++i) session.name(i, 0);
+    REQUIRE(std::ssize(reported_in(session.fetch())) == partitions);
+
+    // Partition 0 rests, so a write to it starts another round of the waiting fetch.
+    for (std::int32_t i = 1; i < partitions; ++i) session.name(i, 0);
+    session.min_bytes = 10'000;
+    const Time begin = env.clock.now();
+    session.send(5'000);
+    idle_for(env, 100ms);
+    produce(writer, "t", 0, batch_of({"x"}));
+    CHECK(reported_in(session.receive()) == Indexes{0});
+    CHECK(env.clock.now() - begin >= 5s);
   });
 }
 

@@ -207,6 +207,27 @@ TEST_CASE_METHOD(ShareLeaderWorld, "share: dead letters wait for their topic, al
   CHECK(broker(1).shares().stopped_queues().empty());
 }
 
+TEST_CASE_METHOD(ShareLeaderWorld, "share: the batch of a dead letter is decompressed in a job") {
+  const std::string value(200'000, 'x');
+  Time rejected_at;
+  as_client([&](Env& env) {
+    ShareMember member(env, "m");
+    member.set("errors.deadletterqueue.topic.name", "dlq.t");
+    member.set("errors.deadletterqueue.copy.record.enable", "true");
+    create_topic(member, "dlq.t", 1, {{"errors.deadletterqueue.group.enable", "true"}});
+    produce(member, "t", 0, batch_of({value}, 1'700'000'000'000, {.codec = protocol::Codec::zstd}));
+    member.expect("0-3x1 4-4x1");
+    rejected_at = world.now();
+    member.ack(4, 4, AcknowledgeType::reject);
+    pass(env, 2s);
+    CHECK((letter_values(member) == std::vector{value}));
+  });
+  const sim::RunLog log = world.take_log();
+  CHECK(std::ranges::count_if(log.records(), [&](const sim::TraceRecord& record) {
+          return record.kind == sim::TraceKind::job_begin && record.at >= rejected_at;
+        }) == 1);
+}
+
 TEST_CASE_METHOD(ShareLeaderWorld, "share: dead letters count against their member's quota") {
   as_client([](Env& env) {
     ShareMember member(env, "m");
