@@ -3,6 +3,7 @@
 #include <zstd.h>
 
 #include <cstring>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -64,8 +65,15 @@ Result<> check_lz4_frame(Bytes bytes) {
 Result<Slice> decompress_checked_zstd(Bytes bytes, std::size_t bytes_max) {
   // With the size known, one call is faster than a stream, which copies through a window.
   const std::size_t size = TRY(check_zstd_frames(bytes, bytes_max));
+  // A new context asks for the processor's features, which takes 10 us in a virtual machine. Each
+  // call resets the context, and none suspends.
+  thread_local std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(nullptr, ZSTD_freeDCtx);
+  if (context == nullptr) context.reset(ZSTD_createDCtx());
+  if (context == nullptr) return Error(Errc::internal, "zstd: no context");
+
   Buffer plain(size);
-  const std::size_t written = ZSTD_decompress(plain.data(), size, bytes.data(), bytes.size());
+  const std::size_t written =
+      ZSTD_decompressDCtx(context.get(), plain.data(), size, bytes.data(), bytes.size());
   if (ZSTD_isError(written) != 0)
     return Error(Errc::malformed, std::string("zstd: ") + ZSTD_getErrorName(written));
   return std::move(plain).freeze(written);

@@ -3,7 +3,8 @@
 // time, so its runs meet every order in which jobs can end.
 //
 // A job owns its inputs, or borrows what no other fiber touches. Of the Env it may use only
-// Clock::now() and Secrets::fill(). It never suspends, and keeps nothing in its thread.
+// Clock::now() and Secrets::fill(). It never suspends, and its result does not depend on its
+// thread.
 //
 // Other fibers run during a job, so a caller checks again what it has read before.
 #pragma once
