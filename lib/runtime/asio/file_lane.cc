@@ -4,8 +4,9 @@
 #include "runtime/asio/file_lane.h"
 
 #include <algorithm>
-#include <ctime>
 #include <system_error>
+
+#include "runtime/asio/real_clock.h"
 
 namespace faultline {
 namespace {
@@ -14,12 +15,6 @@ namespace {
 // costs two thread switches, which is more than a small write. The limit keeps the first of many
 // large writes from waiting for the last.
 constexpr std::size_t tasks_at_once = 16;
-
-Duration thread_processor_time() {
-  timespec time{};
-  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
-  return std::chrono::seconds(time.tv_sec) + Duration(time.tv_nsec);
-}
 
 }  // namespace
 

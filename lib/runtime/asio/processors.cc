@@ -38,7 +38,7 @@ ThreadLimits thread_limits(std::size_t processors) {
   // for longer than maybe_yield() allows.
   return {.jobs = processors,
           .inline_jobs_below = processors == 1 ? Duration(1ms) : Duration(),
-          .transfers = std::min(processors - 1, transfers_max),
+          .transfers = processors == 1 ? 0 : std::min(processors, transfers_max),
           .file_writes = std::min(processors, file_writes_max)};
 }
 

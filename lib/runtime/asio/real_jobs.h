@@ -13,6 +13,18 @@
 
 namespace faultline {
 
+/// Tells whether a thread has lately run for more than half of the time.
+class ThreadLoad {
+ public:
+  /// `used` is all the processor time of the thread until `now`.
+  bool is_high(Time now, Duration used);
+
+ private:
+  Time sampled_at_{};
+  Duration used_then_{};
+  bool is_high_ = false;
+};
+
 class RealJobs final : public Jobs {
  public:
   /// Work that is expected to take less than `inline_below` is not worth a job.
@@ -21,9 +33,8 @@ class RealJobs final : public Jobs {
         short_jobs_(completions, threads),
         long_jobs_(completions, threads) {}
 
-  bool is_worthwhile(Duration expected) override {
-    return expected >= inline_below_ && Jobs::is_worthwhile(expected);
-  }
+  /// Fairly short work is worth a job only while the reactor is busy.
+  bool is_worthwhile(Duration expected) override;
   Result<> run(Job& job, Duration expected) override;
 
  private:
@@ -43,6 +54,7 @@ class RealJobs final : public Jobs {
   };
 
   const Duration inline_below_;
+  ThreadLoad reactor_load_;
   Pool short_jobs_;
   Pool long_jobs_;
 };

@@ -117,3 +117,14 @@ TEST_CASE("real jobs: of those that wait for a thread, the shortest goes first")
   rig.finish();
   CHECK(order == "123");
 }
+
+TEST_CASE("real jobs: a thread's load is that of its last 10 ms or more") {
+  ThreadLoad load;
+  const Time begin(1h);
+  CHECK_FALSE(load.is_high(begin, 1s));
+  CHECK_FALSE(load.is_high(begin + 2ms, 1s + 2ms));
+  CHECK(load.is_high(begin + 10ms, 1s + 6ms));
+  CHECK(load.is_high(begin + 19ms, 1s + 6ms));
+  CHECK_FALSE(load.is_high(begin + 20ms, 1s + 10ms));
+  CHECK_FALSE(load.is_high(begin + 1s, 1s + 100ms));
+}

@@ -1,9 +1,13 @@
 // Tests how many threads the real world has, and the order of a file's writes among them.
+#include <pthread.h>
 #include <sched.h>
 
 #include <deque>
+#include <latch>
 #include <map>
 #include <set>
+#include <string>
+#include <system_error>
 #include <thread>
 #include <vector>
 
@@ -14,6 +18,58 @@
 #include "runtime/jobs.h"
 
 using namespace faultline;
+
+namespace {
+
+/// While it exists, no thread can start, because none gets its stack.
+class NoNewThreads {
+ public:
+  NoNewThreads() {
+    REQUIRE(pthread_getattr_default_np(&usual_) == 0);
+    pthread_attr_t huge;
+    pthread_attr_init(&huge);
+    REQUIRE(pthread_attr_setstacksize(&huge, std::size_t{1} << 60) == 0);
+    REQUIRE(pthread_setattr_default_np(&huge) == 0);
+    pthread_attr_destroy(&huge);
+  }
+  NoNewThreads(const NoNewThreads&) = delete;
+  NoNewThreads& operator=(const NoNewThreads&) = delete;
+  ~NoNewThreads() {
+    pthread_setattr_default_np(&usual_);
+    pthread_attr_destroy(&usual_);
+  }
+
+ private:
+  pthread_attr_t usual_{};
+};
+
+}  // namespace
+
+TEST_CASE("threads: if none can start, a lane uses those that it has, or takes the task back") {
+  Completions completions([] {});
+  std::latch release(1);
+  std::string done;
+  FileLane lane(completions, 2);
+  const auto submit = [&](char name) {
+    perform_later(lane, [&, name] {
+      release.wait();
+      done += name;
+      return true;
+    });
+  };
+  {
+    const NoNewThreads limit;
+    CHECK_THROWS_AS(submit('a'), std::system_error);
+  }
+  submit('b');
+  {
+    const NoNewThreads limit;
+    CHECK_NOTHROW(submit('c'));
+  }
+  release.count_down();
+  lane.stop();
+  CHECK(done == "bc");
+}
 
 TEST_CASE("threads: a process that is bound to one processor counts one") {
   std::size_t counted = 0;
@@ -32,6 +88,7 @@ TEST_CASE("threads: with one processor, only long work is worth a job") {
         return *run_job(env.jobs, expected,
                         [&]() -> Result<bool> { return std::this_thread::get_id() != reactor; });
       };
+      CHECK_FALSE(env.jobs.is_worthwhile(job_time_min));  // The reactor is idle.
       CHECK(env.jobs.is_worthwhile(400us) == (processors > 1));
       CHECK(env.jobs.is_worthwhile(5ms));
       CHECK(leaves(400us));  // Its caller may know no bound for its time.
