@@ -43,7 +43,8 @@ usage: ./dev bench NAME [OPTIONS]
   bench start [--gigabytes 10]    the bytes and the time of a start with a large log, clean and
                                   after a kill, beside Apache Kafka
   bench threads [--against FILE]  the busiest thread's and the total processor time for a megabyte,
-                                  plain, with zstd and with TLS, beside another build
+                                  plain, with zstd and with TLS, over one connection and four,
+                                  beside another build
   bench stalls [--against FILE]   what keeps a write waiting: administration and failover beside
                                   10,000 topics, handshakes and connections; beside another build
   bench zookeeper [--alone]       costs, failover and a million znodes, beside Apache ZooKeeper or

@@ -133,7 +133,7 @@ def parse_options():
         "--dir", help="partitions, stalls, start, threads: the logs' folder (stalls: /dev/shm)"
     )
     parser.add_argument("--against", metavar="PROGRAM", help="stalls, threads: another build")
-    parser.add_argument("--runs", type=int, default=8, help="threads: the runs of each load (8)")
+    parser.add_argument("--runs", type=int, default=6, help="threads: the runs of each load (6)")
     parser.add_argument("--topics", type=int, default=10_000, help="stalls: how many (10000)")
     parser.add_argument(
         "--kills",

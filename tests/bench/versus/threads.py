@@ -6,6 +6,7 @@ builds take turns, so that both meet the same noise.
 """
 
 import contextlib
+import os
 import random
 import statistics
 import sys
@@ -13,6 +14,7 @@ import tempfile
 import time
 from collections import defaultdict
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -33,16 +35,30 @@ type Samples = dict[tuple[str, str], list[float]]  # by the name and the unit of
 
 @dataclass(frozen=True)
 class Load:
-    name: str
-    listener: str
-    codec: str
-    reactor_goal: float | None = None  # as a multiple of the other build's time
+    kind: str
+    listener: str = "PLAINTEXT"
+    codec: str = "none"
+    connections: int = 1  # each with a kcat and a partition of its own
+    batch_bytes: int = 1_000_000  # before compression
+    thread_goal: float | None = None  # as a multiple of the other build's time
+
+    @property
+    def name(self) -> str:
+        return f"{self.kind}, {self.connections} connection{'s' * (self.connections > 1)}"
+
+    @property
+    def verbs(self) -> tuple[str, ...]:
+        # A broker does not decompress what it sends.
+        return ("produce", "consume") if self.codec == "none" else ("produce",)
 
 
 LOADS = (
-    Load("plain", "PLAINTEXT", "none"),
-    Load("zstd", "PLAINTEXT", "zstd", reactor_goal=1 / 4),
-    Load("TLS", "SSL", "none", reactor_goal=1 / 2),
+    Load("plain"),
+    Load("zstd", codec="zstd", thread_goal=1 / 4),
+    Load("zstd", codec="zstd", connections=4, thread_goal=1 / 4),
+    Load("zstd/64KB", codec="zstd", batch_bytes=64_000),
+    Load("TLS", "SSL", thread_goal=1 / 2),
+    Load("TLS", "SSL", connections=4, thread_goal=1 / 2),
 )
 
 
@@ -112,19 +128,30 @@ def measure_latency(brokers: list[Any], certificate: Any, samples: list[Samples]
                 samples[i][f"latency of a small write, {name}", "us"].append(latency)
 
 
+def side_by_side(action: Callable[[list[str]], object], clients: list[list[str]]) -> None:
+    with ThreadPoolExecutor(len(clients)) as pool:
+        list(pool.map(action, clients))
+
+
 def one_run(
     broker: Any, load: Load, topic: str, lines: Path, certificate: Any, samples: Samples
 ) -> None:
+    """Each connection moves all of `lines`."""
     count = lines.stat().st_size // (RECORD_BYTES + 1)
-    address, is_tls = broker.addresses[load.listener], load.listener == "SSL"
-    client = ["-b", address, "-t", topic, *(certificate.kcat_options if is_tls else ())]
-    writer = "-z", load.codec, "-X", "linger.ms=100", "-l", lines
-    broker.admin("topic", "create", topic, "--partitions", 1)
-    for verb, action in (
-        ("produce", partial(run, "kcat", "-P", *client, *writer)),
-        ("consume", partial(consume, client, count)),
-    ):
-        costs = thread_costs(broker.pid, action, count * RECORD_BYTES / 1e6)
+    tls = certificate.kcat_options if load.listener == "SSL" else ()
+    clients = [
+        ["-b", broker.addresses[load.listener], "-t", topic, "-p", str(partition), *tls]
+        for partition in range(load.connections)
+    ]
+    batches = "-z", load.codec, "-X", "linger.ms=100", "-X", f"batch.size={load.batch_bytes}"
+    actions: dict[str, Callable[[list[str]], object]] = {
+        "produce": lambda client: run("kcat", "-P", *client, *batches, "-l", lines),
+        "consume": partial(consume, count=count),
+    }
+    broker.admin("topic", "create", topic, "--partitions", load.connections)
+    for verb in load.verbs:
+        megabytes = load.connections * count * RECORD_BYTES / 1e6
+        costs = thread_costs(broker.pid, partial(side_by_side, actions[verb], clients), megabytes)
         name = f"{verb}, {load.name}"
         samples[f"{name}: reactor", "us/MB"].append(costs[str(broker.pid)])
         samples[f"{name}: busiest thread", "us/MB"].append(max(costs.values()))
@@ -134,15 +161,12 @@ def one_run(
 
 
 def goal_of(name: str) -> float | None:
-    """The goal for a load is the reactor's, because the other threads share the work of several
-    clients."""
     if name.endswith("all threads") or name.startswith("latency"):
         return COST_GOAL
     for load in LOADS:
-        # A broker does not decompress what it sends.
-        verbs = ("produce",) if load.codec != "none" else ("produce", "consume")
-        if name in (f"{verb}, {load.name}: reactor" for verb in verbs):
-            return load.reactor_goal
+        for verb in load.verbs:
+            if name in (f"{verb}, {load.name}: {what}" for what in ("reactor", "busiest thread")):
+                return load.thread_goal
     return None
 
 
@@ -153,7 +177,6 @@ def compare(options: Any) -> tuple[list[Measurement], list[str]]:
     with contextlib.ExitStack() as stack:
         home = Path(stack.enter_context(tempfile.TemporaryDirectory(dir=options.dir)))
         certificate, lines = Certificate(home), home / "records"
-        write_records(lines, options.records)
         brokers = [
             stack.enter_context(
                 contextlib.closing(
@@ -162,11 +185,12 @@ def compare(options: Any) -> tuple[list[Measurement], list[str]]:
             )
             for i, program in enumerate(programs)
         ]
-        for load in LOADS:
+        for position, load in enumerate(LOADS):
             print(f"{load.name} ...", file=sys.stderr)
+            write_records(lines, options.records // load.connections)
             for number in range(options.runs):
                 for i in turns(len(brokers), number):
-                    topic = f"{load.name}-{number}"
+                    topic = f"load-{position}-{number}"
                     one_run(brokers[i], load, topic, lines, certificate, samples[i])
         measure_latency(brokers, certificate, samples)
 
@@ -176,8 +200,12 @@ def compare(options: Any) -> tuple[list[Measurement], list[str]]:
         goal = goal_of(name)
         at_most = other * goal if other and goal else None
         measurements.append(Measurement(name, statistics.median(values), unit, at_most, other))
+    processors = len(os.sched_getaffinity(0))
     notes = [
-        f"One broker, one partition and one kcat, synced; the median of {options.runs} runs.",
+        f"One broker, synced; the median of {options.runs} runs.",
+        "Each connection has its own kcat and partition. One thread at a time does its TLS.",
+        "A batch has up to 1 MB before compression, or 64 KB where the name says so.",
+        f"Further threads are limited by the processors, of which there are {processors}.",
         f"A run has {options.records:,} records of 1 KB, which are counted before compression.",
         "A ceiling is computed from the busiest thread's time, and was not reached.",
     ]
