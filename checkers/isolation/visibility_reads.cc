@@ -189,13 +189,15 @@ void VisibilityReads::lay_out_clocks() {
 VisibilityReads::PastRead VisibilityReads::visible_read(std::uint32_t t,
                                                         std::span<const PastRead> reads,
                                                         std::uint32_t latest,
-                                                        std::uint32_t first_entry,
-                                                        std::uint32_t width) const {
-  const std::uint32_t* clock = &clocks_[std::size_t{t} * width];
+                                                        std::uint32_t first_entry) const {
+  const Seen& seen = seen_[t];
   // A longer search would cost more than the orders that it can save.
-  for (std::uint32_t tried = 0; latest != no_transaction && tried < width; ++tried) {
+  for (std::uint32_t tried = 0; latest != no_transaction && tried < seen.entries_max; ++tried) {
     const PastRead& read = reads[latest];
-    if (clock[chains_.entry[read.reader] - first_entry] >= chains_.position[read.reader] &&
+    const std::uint32_t entry = chains_.entry[read.reader] - first_entry;
+    // A reader with a small past, such as one at the start of a session, would imply few orders.
+    if (seen_[read.reader].entries_max >= seen.entries_max / 2 &&
+        clocks_.position(seen.clock, entry) >= chains_.position[read.reader] &&
         chains_.rank[t] <= chains_.expiry[read.reader])
       return read;
     latest = read.earlier;
@@ -204,19 +206,28 @@ VisibilityReads::PastRead VisibilityReads::visible_read(std::uint32_t t,
 }
 
 /// Computes each transaction's vector clock for the `width` entries starting at `first_entry`.
-void VisibilityReads::advance_clocks(std::uint32_t first_entry, std::uint32_t width) {
-  clocks_.assign(order_.size() * width, 0);
+/// Returns false if the budget runs out, or if the clocks exceed `nodes_max` and a narrower block
+/// would help.
+bool VisibilityReads::advance_clocks(std::uint32_t first_entry, std::uint32_t width,
+                                     std::size_t nodes_max) {
+  clocks_.reset(width);
+  seen_.assign(order_.size(), {});
   for (const std::uint32_t t : order_) {
-    if (!go_on(t)) return;
-    std::uint32_t* clock = &clocks_[std::size_t{t} * width];
+    if (!go_on(t) || (clocks_.node_count() > nodes_max && width > ClockTrees::fanout)) return false;
+    Seen& seen = seen_[t];
     visit_predecessors(t, [&](std::uint32_t before) {
-      const std::uint32_t* other = &clocks_[std::size_t{before} * width];
-      for (std::uint32_t s = 0; s < width; ++s) clock[s] = std::max(clock[s], other[s]);
-      const std::uint32_t entry = chains_.entry[before];
-      if (entry == no_node || entry < first_entry || entry - first_entry >= width) return;
-      clock[entry - first_entry] = std::max(clock[entry - first_entry], chains_.position[before]);
+      seen.clock = clocks_.merge(seen.clock, seen_[before].with_itself);
+      seen.entries_max = std::min(seen.entries_max + seen_[before].entries_max + 1, width);
     });
+    clocks_.freeze();
+
+    seen.with_itself = seen.clock;
+    if (!is_in_block(t, first_entry, width)) continue;
+    seen.with_itself =
+        clocks_.raise(seen.clock, chains_.entry[t] - first_entry, chains_.position[t]);
+    clocks_.freeze();
   }
+  return true;
 }
 
 }  // namespace faultline::transactions

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "checkers/isolation/causal_chains.h"
+#include "checkers/isolation/clock_trees.h"
 #include "checkers/isolation/register_reads.h"
 #include "checkers/isolation/write_index.h"
 
@@ -67,7 +68,7 @@ class VisibilityReads {
   /// `sessions` is true, earlier transactions of the same session are visible too.
   template <class Visit>
   void infer_atomic(bool sessions, Visit visit);
-  /// Returns whether infer_causal(), which takes O(transactions * clock entries) steps, is
+  /// Returns whether infer_causal(), which takes up to O(transactions * clock entries) steps, is
   /// affordable.
   bool causal_is_affordable() {
     lay_out_clocks();
@@ -75,8 +76,9 @@ class VisibilityReads {
   }
   /// Causal: a transaction sees all its predecessors in session order and write-read order. Visits
   /// nothing if these orders form a cycle. It may omit an order that follows from the others.
+  /// Clocks that need more than `clock_nodes_max` nodes, of 64 bytes each, take several passes.
   template <class Visit>
-  void infer_causal(Visit visit);
+  void infer_causal(Visit visit, std::size_t clock_nodes_max = std::size_t{1} << 22);
   /// If sessions share clock entries, infer_causal() visits only the last visible writer of each
   /// chain. This calls visit(key, first, second) for the writers of a key that follow each other in
   /// such a chain, which implies the omitted orders.
@@ -120,6 +122,14 @@ class VisibilityReads {
     std::uint32_t earlier = no_transaction;  // The index of the key's previous PastRead.
   };
 
+  // What a transaction has seen of the current block of entries: the position of its latest
+  // predecessor in each chain.
+  struct Seen {
+    ClockTrees::Clock clock = ClockTrees::zero;
+    ClockTrees::Clock with_itself = ClockTrees::zero;
+    std::uint32_t entries_max = 0;  // No more entries of `clock` than these are set.
+  };
+
   struct Session {
     std::uint32_t number = 0;
     std::uint32_t last = no_transaction;  // The session's last ok transaction so far.
@@ -149,11 +159,15 @@ class VisibilityReads {
   void visit_predecessors(std::uint32_t t, Visit visit) const;
   std::vector<std::uint32_t> causal_order() const;
   void lay_out_clocks();
-  void advance_clocks(std::uint32_t first_entry, std::uint32_t width);
+  bool advance_clocks(std::uint32_t first_entry, std::uint32_t width, std::size_t nodes_max);
+  bool is_in_block(std::uint32_t t, std::uint32_t first_entry, std::uint32_t width) const {
+    const std::uint32_t entry = chains_.entry[t];
+    return entry != no_node && entry >= first_entry && entry - first_entry < width;
+  }
   template <class Visit>
   void visit_shared_keys(std::uint32_t writer, std::span<const Key> keys, Visit visit) const;
   PastRead visible_read(std::uint32_t t, std::span<const PastRead> reads, std::uint32_t latest,
-                        std::uint32_t first_entry, std::uint32_t width) const;
+                        std::uint32_t first_entry) const;
   template <class Visit>
   void infer_from_clocks(std::uint32_t first_entry, std::uint32_t width, Visit visit);
   template <class Visit>
@@ -183,9 +197,8 @@ class VisibilityReads {
   std::vector<SessionWrite> chain_writes_;
   /// For each of these writes, the index after the last write of the same key and entry.
   std::vector<std::uint32_t> entry_ends_;
-  /// The vector clocks for the current block of entries. Each entry is the position of the
-  /// transaction's latest predecessor in a chain.
-  std::vector<std::uint32_t> clocks_;
+  ClockTrees clocks_;
+  std::vector<Seen> seen_;  // One for each transaction.
 };
 
 // Calls visit(key) for each of `keys` that `writer` wrote. It may also visit other keys of
@@ -284,39 +297,44 @@ void VisibilityReads::infer_from_clocks(std::uint32_t first_entry, std::uint32_t
                                         Visit visit) {
   std::vector<PastRead> past_reads;
   std::vector<std::uint32_t> latest_read(history_.keys.size(), no_transaction);
-  const std::vector<std::uint32_t> empty_clock(width, 0);
   for (std::uint32_t t = 0; t < history_.transactions.size() && go_on(t); ++t) {
-    const std::uint32_t* clock = &clocks_[std::size_t{t} * width];
+    const ClockTrees::Clock clock = seen_[t].clock;
     // Only then can the clocks of this block show that a later transaction sees `t`.
-    const bool is_in_block = shares_entries_ && chains_.entry[t] != no_node &&
-                             chains_.entry[t] >= first_entry &&
-                             chains_.entry[t] - first_entry < width;
+    const bool is_traceable = shares_entries_ && is_in_block(t, first_entry, width);
     for (const OutsideRead& read : reads_of(t)) {
       std::uint32_t& latest = latest_read[read.key.value()];
-      const PastRead past = visible_read(t, past_reads, latest, first_entry, width);
-      const std::uint32_t* implied = empty_clock.data();
+      const PastRead past = visible_read(t, past_reads, latest, first_entry);
+      ClockTrees::Clock implied = ClockTrees::zero;
       if (past.reader != no_transaction) {
-        implied = &clocks_[std::size_t{past.reader} * width];
+        implied = seen_[past.reader].clock;
         if (past.writer != read.writer) visit(ForcedOrder{past.writer, read.writer, t, read.key});
       }
-      if (is_in_block && read.writer != initial()) {
+      if (is_traceable && read.writer != initial()) {
         past_reads.push_back({t, read.writer, latest});
         latest = static_cast<std::uint32_t>(past_reads.size() - 1);
       }
 
-      // Visit the writes to the key from this block's entries, one entry at a time.
+      // Visit the entries of this block that have a write to the key, and in which `t` has seen
+      // more than the earlier read.
       auto it = std::lower_bound(chain_writes_.begin(), chain_writes_.end(),
                                  SessionWrite{read.key, first_entry, 0, 0});
       const auto last = std::lower_bound(it, chain_writes_.end(),
                                          SessionWrite{read.key, first_entry + width, 0, 0});
       while (it != last) {
         const std::uint32_t entry = it->session;
+        const auto ahead = clocks_.next_ahead(clock, implied, entry - first_entry);
+        if (!ahead) break;
+        if (first_entry + *ahead != entry) {
+          it = std::lower_bound(it, last, SessionWrite{read.key, first_entry + *ahead, 0, 0});
+          continue;
+        }
+
         const auto next = chain_writes_.begin() +
                           entry_ends_[static_cast<std::size_t>(it - chain_writes_.begin())];
-        const std::uint32_t seen = clock[entry - first_entry];
+        const std::uint32_t seen = clocks_.position(clock, *ahead);
         const auto end = std::partition_point(
             it, next, [&](const SessionWrite& write) { return write.position <= seen; });
-        if (end != it && std::prev(end)->position > implied[entry - first_entry]) {
+        if (end != it && std::prev(end)->position > clocks_.position(implied, *ahead)) {
           const std::uint32_t writer = std::prev(end)->transaction;
           if (writer != read.writer && chains_.rank[t] <= chains_.expiry[writer])
             visit(ForcedOrder{writer, read.writer, t, read.key});
@@ -328,18 +346,18 @@ void VisibilityReads::infer_from_clocks(std::uint32_t first_entry, std::uint32_t
 }
 
 template <class Visit>
-void VisibilityReads::infer_causal(Visit visit) {
+void VisibilityReads::infer_causal(Visit visit, std::size_t clock_nodes_max) {
   lay_out_clocks();
 
-  // Process one block of entries at a time, so that the clocks of all transactions fit in bounded
-  // memory.
-  constexpr std::size_t clock_entries_max = std::size_t{1} << 26;
-  const std::size_t fit = clock_entries_max / std::max<std::size_t>(order_.size(), 1);
-  const auto width =
-      static_cast<std::uint32_t>(std::clamp<std::size_t>(fit, 1, std::max(chains_.entries, 1u)));
-  for (std::uint32_t first = 0; first < chains_.entries && !stopped_; first += width) {
-    advance_clocks(first, width);
-    infer_from_clocks(first, width, visit);
+  // If the clocks of all transactions do not fit in memory, process one block of entries at a time.
+  std::uint32_t width = chains_.entries;
+  for (std::uint32_t first = 0; first < chains_.entries && !stopped_;) {
+    if (advance_clocks(first, width, clock_nodes_max)) {
+      infer_from_clocks(first, width, visit);
+      first += width;
+    } else {
+      width = std::max((width + 1) / 2, ClockTrees::fanout);
+    }
   }
 }
 
