@@ -7,6 +7,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/sort_range.h"
+
 namespace faultline::checkers {
 namespace {
 
@@ -52,9 +54,9 @@ OutputDifference compare_last_values(const OutputPromise& promise,
       difference.unexpected.push_back(position);
   }
 
-  std::ranges::sort(difference.unexpected);
-  std::ranges::sort(difference.lost);
-  std::ranges::sort(difference.wrong_last);
+  sort_range(difference.unexpected);
+  sort_range(difference.lost);
+  sort_range(difference.wrong_last);
   return difference;
 }
 
@@ -97,7 +99,7 @@ std::vector<std::size_t> out_of_sequence(std::span<const OutputRecord> required,
   for (const auto& [key, last] : last_of_each_key(written)) {
     if (!awaited[key].empty()) reordered.push_back(last);
   }
-  std::ranges::sort(reordered);
+  sort_range(reordered);
   return reordered;
 }
 

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 
+#include "base/sort_range.h"
+
 namespace faultline::checkers {
 
 Latency latency_of(std::vector<Duration> samples) {
   if (samples.empty()) return {};
-  std::ranges::sort(samples);
+  sort_range(samples);
   return {samples.size(), samples[nearest_rank(samples.size(), 50)],
           samples[nearest_rank(samples.size(), 99)], samples.back()};
 }

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "reports/service_json.h"
 
 namespace faultline::reports {
@@ -53,7 +54,7 @@ void add_by_key(std::vector<T>& sums, const std::vector<T>& items, std::string T
 void add_outcome(OutcomeCount& sum, const OutcomeCount& more) {
   sum.runs += more.runs;
   sum.seeds.insert(sum.seeds.end(), more.seeds.begin(), more.seeds.end());
-  std::ranges::sort(sum.seeds);
+  sort_range(sum.seeds);
   sum.seeds.resize(std::min(sum.seeds.size(), seeds_kept));
 }
 
@@ -102,11 +103,10 @@ Statistics& Statistics::operator+=(const Statistics& other) {
              [](auto& sum, const auto& more) { sum.count += more.count; });
   add_by_key(distributions, other.distributions, &Distribution::label, add_distribution);
 
-  std::ranges::sort(outcomes, {}, &OutcomeCount::verdict);
-  std::ranges::sort(examined, {}, &checkers::Examined::noun);
-  std::ranges::sort(distributions, {}, [](const Distribution& one) {
-    return std::ranges::find(measure_labels, one.label);
-  });
+  sort_range(outcomes, {}, &OutcomeCount::verdict);
+  sort_range(examined, {}, &checkers::Examined::noun);
+  sort_range(distributions, {},
+             [](const Distribution& one) { return std::ranges::find(measure_labels, one.label); });
   return *this;
 }
 

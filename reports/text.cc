@@ -7,6 +7,7 @@
 
 #include "base/names/counted.h"
 #include "base/names/printable.h"
+#include "base/sort_range.h"
 #include "reports/finding.h"
 #include "reports/record_life.h"
 
@@ -99,7 +100,7 @@ static std::string escaped_findings_text(const Verdict& verdict,
     text += wrapped(fmt::format("rule: {} ({})", rule.promise, rule.source), "      ", "        ");
 
     std::vector<std::uint32_t> witness = finding->witness;
-    std::ranges::sort(witness);
+    sort_range(witness);
     witness.erase(std::unique(witness.begin(), witness.end()), witness.end());
     for (const std::uint32_t operation : witness) {
       if (history != nullptr)

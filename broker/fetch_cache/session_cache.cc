@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "base/check.h"
+#include "base/sort_range.h"
 
 namespace faultline::fetch_cache {
 
@@ -86,7 +87,7 @@ bool SessionCache::make_capacity(std::size_t more_sessions, std::size_t more_byt
     if (!session.busy && (is_idle || is_outranked))
       victims.emplace_back(is_idle ? 0 : session.bytes, session.used_at, id);
   }
-  std::ranges::sort(victims);
+  sort_range(victims);
 
   std::size_t needed = 0;
   for (; needed < victims.size() && !fits(); ++needed) {

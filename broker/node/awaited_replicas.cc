@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/sort_range.h"
 #include "broker/catalog/bugs.h"
 #include "broker/node/broker.h"
 
@@ -16,7 +17,7 @@ std::string awaited_replicas(Broker& broker) {
   if (!broker.config().has_broker_role()) return {};
   const std::int32_t self = broker.node_id();
   std::vector<TopicIdPartition> offline = broker.replicas().offline();
-  std::ranges::sort(offline);
+  sort_range(offline);
   std::size_t count = 0;
   std::string first;
   for (const auto& [id, topic] : broker.image().topics()) {

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "broker/config/budgets.h"
 #include "broker/config/data_directories.h"
 #include "broker/config/effective_config.h"
@@ -467,7 +468,7 @@ bool Broker::is_earlier_producer(std::int64_t id) {
       for (const auto& [producer, entry] : partition->log().producers().entries())
         ids.push_back(producer);
     }
-    std::ranges::sort(ids);
+    sort_range(ids);
   }
   return std::ranges::binary_search(*earlier_producers_, id);
 }

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "broker/catalog/bugs.h"
 #include "broker/replica/partition.h"
 #include "broker/replica/replication/read_replica.h"
@@ -42,7 +43,7 @@ auto aborted_in(const std::vector<Slice>& batches, const replication::Transactio
       aborted.push_back({found->producer_id, found->first_offset});
   }
 
-  std::ranges::sort(aborted, {}, &Aborted::first_offset);
+  sort_range(aborted, {}, &Aborted::first_offset);
   aborted.erase(std::unique(aborted.begin(), aborted.end()), aborted.end());
   return aborted;
 }

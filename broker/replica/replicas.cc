@@ -9,6 +9,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "broker/replica/repair/repair.h"
 
 namespace faultline {
@@ -380,7 +381,7 @@ std::vector<BrokerId> Replicas::others_with(const TopicIdPartition& partition) c
     if (id == record->leader) return std::pair(0, id);
     return std::pair(replication::contains(record->isr, id) ? 1 : 2, id);
   };
-  std::ranges::sort(others, {}, rank);
+  sort_range(others, {}, rank);
   return others;
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/sort_range.h"
 #include "checkers/formats/write/write_value.h"
 
 namespace faultline::coordination {
@@ -167,7 +168,7 @@ std::string SessionReader::add_to_session(const formats::Event& event, std::size
   std::string problem = json_.read(event.value, step);
   if (step.mzxid.value_or(0) < 0) problem = R"("mzxid" must not be negative)";
   if (!step.error.empty()) step.changes.clear();
-  std::ranges::sort(step.children);
+  sort_range(step.children);
   session.steps.push_back(std::move(step));
   return problem;
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/sort_range.h"
 
 namespace faultline::linearizability {
 
@@ -22,7 +23,7 @@ IndefinitePool::IndefinitePool(std::span<const SearchOperation> operations)
     groups_[known->second].members.push_back(i);
     if (operations[i].distinct_until != no_event) to_merge_.push_back(known->second);
   }
-  std::ranges::sort(to_merge_, {}, [&](std::uint32_t group) {
+  sort_range(to_merge_, {}, [&](std::uint32_t group) {
     return std::pair(operations[earliest(group)].distinct_until, group);
   });
 }

@@ -5,6 +5,7 @@
 #include <set>
 #include <tuple>
 
+#include "base/sort_range.h"
 #include "checkers/linearizability/stack_order.h"
 
 namespace faultline::linearizability {
@@ -15,7 +16,7 @@ std::vector<PopDeadline> pop_deadlines(const QueueValues& found, std::span<const
   const std::vector<Presence> present = certain_presence(only_returned(found).values);
   for (const std::uint32_t empty : found.empties)
     runs.push_back({-1, first_absence(present, items[empty].invoke), empty});
-  std::ranges::sort(runs, {}, &StackRun::begin);
+  sort_range(runs, {}, &StackRun::begin);
 
   std::vector<PopDeadline> deadlines;
   std::set<std::tuple<std::uint32_t, std::uint32_t, std::uint32_t>> begun;

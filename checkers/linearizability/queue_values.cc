@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/sort_range.h"
 #include "checkers/flat_index.h"
 #include "checkers/linearizability/text.h"
 
@@ -127,8 +128,7 @@ std::optional<QueueValues> collect_values(std::span<const QueueOperation> operat
 std::vector<std::uint32_t> rows_by_put_end(std::span<const QueueValue> values) {
   std::vector<std::uint32_t> rows(values.size());
   std::iota(rows.begin(), rows.end(), 0U);
-  std::ranges::sort(rows, {},
-                    [&](std::uint32_t row) { return std::pair(values[row].put_end, row); });
+  sort_range(rows, {}, [&](std::uint32_t row) { return std::pair(values[row].put_end, row); });
   return rows;
 }
 

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/sort_range.h"
 #include "checkers/linearizability/models.h"
 #include "checkers/linearizability/seen.h"
 
@@ -41,7 +42,7 @@ class RegisterNeeds {
         needed.emplace_back(of(input.value).first, input.value);
     }
     // The earliest needs go first, so that each value is bounded only once.
-    std::ranges::sort(needed);
+    sort_range(needed);
     needed.erase(std::ranges::unique(needed).begin(), needed.end());
     for (const auto& [first, value] : needed) need_expected_values(value, expected_by_result);
   }
@@ -119,7 +120,7 @@ struct LastSightings {
 // results once, because an element leaves `always_present` at the last read that lacks it.
 void add_whole_reads(std::vector<const SetOperation*> reads,
                      std::map<Value, LastSightings>& elements) {
-  std::ranges::sort(reads, std::greater(), &SetOperation::completion_index);
+  sort_range(reads, std::greater(), &SetOperation::completion_index);
   std::vector<Value> always_present;
   for (const auto& [element, last] : elements) always_present.push_back(element);
 
@@ -131,7 +132,7 @@ void add_whole_reads(std::vector<const SetOperation*> reads,
       known->second.present = std::max(known->second.present, read->completion_index);
       found.push_back(element);
     }
-    std::ranges::sort(found);
+    sort_range(found);
     std::erase_if(always_present, [&](Value element) {
       if (std::ranges::binary_search(found, element)) return false;
       elements[element].absent = std::max(elements[element].absent, read->completion_index);

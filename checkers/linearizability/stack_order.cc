@@ -32,6 +32,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/sort_range.h"
+
 namespace faultline::linearizability {
 namespace {
 
@@ -290,13 +292,13 @@ std::optional<Decision> Stack::decide(std::span<const QueueOperation> operations
   std::vector<StackRun> runs = check_stack_rules(only_returned(*found), items, decision);
   if (!decision.valid) return decision;
   std::vector<PopDeadline> deadlines = pop_deadlines(*found, items, std::move(runs));
-  std::ranges::sort(deadlines, {},
-                    [](const PopDeadline& one) { return std::pair(one.necessary, one.row); });
+  sort_range(deadlines, {},
+             [](const PopDeadline& one) { return std::pair(one.necessary, one.row); });
   check_pop_deadlines(*found, items, deadlines, decision);
   if (!decision.valid || fits_with_pops_in_order(*found, items, deadlines)) return decision;
 
-  std::ranges::sort(deadlines, {},
-                    [](const PopDeadline& one) { return std::pair(one.sufficient, one.row); });
+  sort_range(deadlines, {},
+             [](const PopDeadline& one) { return std::pair(one.sufficient, one.row); });
   return fits_with_pops_in_order(*found, items, deadlines) ? std::optional(decision) : std::nullopt;
 }
 

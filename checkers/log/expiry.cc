@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/sort_range.h"
 
 namespace faultline::checkers {
 
@@ -45,7 +46,7 @@ OffsetExpiry::OffsetExpiry(const LogCheck& check) : check_(check) {
     group.presences[*member.presence].until = operation.invoked;
   }
 
-  for (auto& [index, group] : groups_) std::ranges::sort(group.presences, {}, &Presence::from);
+  for (auto& [index, group] : groups_) sort_range(group.presences, {}, &Presence::from);
 }
 
 bool OffsetExpiry::lists(const LogOperation& subscription, PartitionIndex partition) const {

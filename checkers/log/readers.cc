@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "checkers/log/log_model.h"
 
 namespace faultline::checkers {
@@ -207,7 +208,7 @@ ReaderService service_of(const ReaderProgress& reader, Time work_end) {
     lag_steps.emplace_back(record.passed, -1);
   }
 
-  std::ranges::sort(lag_steps);
+  sort_range(lag_steps);
   std::int64_t lag = 0;
   for (const auto& [at, step] : lag_steps)
     service.worst_lag = std::max(service.worst_lag, lag += step);

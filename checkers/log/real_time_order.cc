@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "checkers/log/log_rules.h"
 
 namespace faultline::checkers {
@@ -115,7 +116,7 @@ class RealTimeOrder {
   void check_partition(std::uint32_t p) {
     // Among equal ends, the read that began last is visited first. So it never counts as later than
     // a read that it followed.
-    std::ranges::sort(ends_[p]);
+    sort_range(ends_[p]);
     first_ended_ = {};
     auto end = ends_[p].rbegin();
     const auto visit_ends_above = [&](std::int64_t offset) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/sort_range.h"
 #include "checkers/messaging/object.h"
 
 namespace faultline::messaging {
@@ -88,7 +89,7 @@ void check_each_object(const Definition& definition, const History& history, Res
 // tools print the same numbers.
 void add_latencies(std::string_view name, std::vector<Duration>& samples, Report& report) {
   if (samples.empty()) return;
-  std::ranges::sort(samples);
+  sort_range(samples);
   Latencies& latencies = report.latencies.emplace_back(Latencies{name});
   for (std::size_t i = 0; i < latency_percents.size(); ++i)
     latencies.quantiles[i] =

@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 
+#include "base/sort_range.h"
 #include "checkers/messaging/object.h"
 
 namespace faultline::messaging {
@@ -24,7 +25,7 @@ class RunningSums {
  public:
   /// Each element of `adds` is a pair of an event and an amount.
   explicit RunningSums(std::vector<std::pair<std::uint32_t, std::int64_t>> adds) : sums_(1) {
-    std::ranges::sort(adds);
+    sort_range(adds);
     for (const auto& [event, amount] : adds) {
       Range sum = sums_.back();
       (amount < 0 ? sum.least : sum.most) += amount;
@@ -76,7 +77,7 @@ std::optional<std::vector<Range>> possible_sums(
   }
 
   // Small steps come first, because they fill gaps that later steps would multiply.
-  std::ranges::sort(steps, {}, [](std::int64_t step) { return step < 0 ? -step : step; });
+  sort_range(steps, {}, [](std::int64_t step) { return step < 0 ? -step : step; });
   std::vector<Range> sums{{certain, certain}};
   for (const std::int64_t step : steps) {
     if (sums.size() > ranges_for_free) {

@@ -10,6 +10,7 @@
 #include <map>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "checkers/messaging/object.h"
 
 namespace faultline::messaging {
@@ -220,7 +221,7 @@ void check_unordered_queue(const Object& queue) {
     effects.emplace_back(operation.function == Function::write ? operation.begin : operation.end,
                          index);
   }
-  std::ranges::sort(effects);
+  sort_range(effects);
 
   struct Copies {
     std::int64_t value = 0;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/sort_range.h"
+
 namespace faultline::checkers::shares {
 
 FaultDelays::FaultDelays(const LogHistory& history) {
@@ -12,7 +14,7 @@ FaultDelays::FaultDelays(const LogHistory& history) {
     // TCP doubles its timeout, so a retransmission may follow a fault by the fault's own length.
     spans_.emplace_back(begin, end + (end - begin));
   }
-  std::ranges::sort(spans_);
+  sort_range(spans_);
 }
 
 Time FaultDelays::over_by(Time begin, Duration usual) const {

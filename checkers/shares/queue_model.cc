@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/sort_range.h"
+
 namespace faultline::checkers::shares {
 
 QueueModel::QueueModel(const ShareHistory& history, const ShareGroupHistory& group,
@@ -11,8 +13,8 @@ QueueModel::QueueModel(const ShareHistory& history, const ShareGroupHistory& gro
       leaders_(history, partition, delays) {
   add_exchanges(partition, delays);
   for (const Exchange& exchange : exchanges_) add_to_trails(exchange);
-  std::ranges::sort(lost_from_);
-  std::ranges::sort(lost_until_);
+  sort_range(lost_from_);
+  sort_range(lost_until_);
   for (const ShareReset& reset : group.resets) {
     if (reset.partition == partition && reset.outcome != Outcome::fail) add_reset(reset, delays);
   }

@@ -11,6 +11,7 @@
 #include <set>
 
 #include "base/names/printable.h"
+#include "base/sort_range.h"
 #include "cli/common/conclude.h"
 #include "cli/common/interruption.h"
 #include "cli/common/process_limits.h"
@@ -55,7 +56,7 @@ Result<std::vector<Job>> jobs_of(const CheckOptions& options, const FileTask& co
       if (entry.is_regular_file(ignored)) inside.push_back(entry.path().string());
     }
     if (inside.empty()) return Error(Errc::not_found, file + ": no history is in this folder");
-    std::ranges::sort(inside);
+    sort_range(inside);
     paths.insert(paths.end(), inside.begin(), inside.end());
   }
 

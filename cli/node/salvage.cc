@@ -11,6 +11,7 @@
 #include <set>
 
 #include "base/names/printable.h"
+#include "base/sort_range.h"
 #include "base/text.h"
 #include "broker/config/broker_config.h"
 #include "broker/config/data_directories.h"
@@ -106,7 +107,7 @@ void print_copies(FoldersByName& all, const std::string& log) {
   std::vector<std::string> folders = all.present[log];
   folders.append_range(all.former[std::string(name_in_stray(log))]);
   if (folders.size() < 2) return;
-  std::ranges::sort(folders);
+  sort_range(folders);
   fmt::print(
       "  Several folders have this log's name: {}.\n"
       "  If another one is intact, move the damaged one away instead: see "

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/sort_range.h"
 #include "broker/config/broker_config.h"
 #include "broker/config/group_config.h"
 #include "broker/config/kafka_keys.h"
@@ -98,7 +99,7 @@ std::vector<SettingsSection> settings_sections() {
   std::vector<SettingsSection> sections;
   const auto add = [&](const std::string& title, const std::string& introduction,
                        std::vector<SettingEntry> entries) {
-    std::ranges::sort(entries, {}, &SettingEntry::name);
+    sort_range(entries, {}, &SettingEntry::name);
     SettingsSection effective{title, introduction, {}};
     SettingsSection ineffective{
         title + " without effect", std::string(without_effect_introduction), {}};

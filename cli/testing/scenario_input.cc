@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <optional>
 
+#include "base/sort_range.h"
 #include "base/suggest.h"
 #include "cli/common/table.h"
 #include "cli/testing/consent.h"
@@ -119,7 +120,7 @@ std::vector<std::string> scenarios_in(const TestProgram& program, const std::str
         path.ends_with(harness::campaign_scenario_suffix) && is_part_of_report(path);
     if (entry->path().extension() == ".toml" && !is_copy) files.push_back(path);
   }
-  std::ranges::sort(files);
+  sort_range(files);
   return files;
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/shell_quote.h"
+#include "base/sort_range.h"
 #include "base/text.h"
 #include "checkers/clients/history_file.h"
 #include "cli/histories/check_html.h"
@@ -282,9 +283,9 @@ class DrillChecker {
   // Returns the longest outages in chronological order.
   std::vector<harness::verify::Outage> longest_outages() const {
     std::vector<harness::verify::Outage> shown = outages_;
-    std::ranges::sort(shown, {}, [](const auto& outage) { return outage.begin - outage.end; });
+    sort_range(shown, {}, [](const auto& outage) { return outage.begin - outage.end; });
     shown.resize(std::min(shown.size(), outages_shown));
-    std::ranges::sort(shown, {}, &harness::verify::Outage::begin);
+    sort_range(shown, {}, &harness::verify::Outage::begin);
     return shown;
   }
 
@@ -401,7 +402,7 @@ class DrillChecker {
       for (const harness::verify::Outage& outage : longest_outages())
         diagram.recorded_around.push_back(outage.begin);
     }
-    std::ranges::sort(diagram.marks, {}, &reports::Mark::at);
+    sort_range(diagram.marks, {}, &reports::Mark::at);
     return diagram;
   }
 
@@ -424,7 +425,7 @@ class DrillChecker {
         links.push_back(
             {Kind::reaction, change.at.time_since_epoch(), cluster_lane, "", change_text(change)});
     }
-    std::ranges::sort(links, {}, &reports::Cause::at);
+    sort_range(links, {}, &reports::Cause::at);
     return links;
   }
 

@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 #include <span>
 
+#include "base/sort_range.h"
 #include "base/text.h"
 #include "cli/common/json_with_names.h"
 #include "cli/common/print_line.h"
@@ -182,7 +183,7 @@ class ZnodeCommand {
     Table table({"PATH", "BYTES", "VERSION", "CHILDREN", "MODIFIED", "SESSION"});
     Json json = Json::array();
     std::vector<std::string> paths = TRY(paths_below(options_.recursive));
-    std::ranges::sort(paths, precedes_in_tree);
+    sort_range(paths, precedes_in_tree);
     const auto add_row = [&](const Operation& asked, const Response& found) -> Result<> {
       const std::string path = shown(asked.path);
       const Stat& stat = found.stat;

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "base/sort_range.h"
+
 namespace faultline::harness {
 
 void Omissions::add(const std::vector<Omission>& of_seed) {
@@ -25,7 +27,7 @@ std::vector<Omissions::Counted> Omissions::to_report() const {
   std::erase_if(shown, [&](const Counted& one) {
     return one.first.was_off || (one.first.is_random && one.seeds < seeds_);
   });
-  std::ranges::sort(shown, {}, [&](const Counted& one) {
+  sort_range(shown, {}, [&](const Counted& one) {
     return std::tuple(!is_total(one), one.first.is_random, one.first.what);
   });
   return shown;

@@ -8,6 +8,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "base/sort_range.h"
 #include "base/text.h"
 #include "harness/campaign/files.h"
 
@@ -96,7 +97,7 @@ std::vector<fs::path> entries_of(const fs::path& folder) {
   for (fs::directory_iterator entry(folder, error), end; !error && entry != end;
        entry.increment(error))
     entries.push_back(entry->path().lexically_normal());
-  std::ranges::sort(entries, [](const fs::path& one, const fs::path& other) {
+  sort_range(entries, [](const fs::path& one, const fs::path& other) {
     return ::strverscmp(one.c_str(), other.c_str()) < 0;
   });
   return entries;

@@ -7,6 +7,7 @@
 #include <set>
 #include <span>
 
+#include "base/sort_range.h"
 #include "base/text.h"
 
 namespace faultline::harness {
@@ -318,7 +319,7 @@ std::string SecretMask::masked(std::string_view text) const {
   find_beginnings(text, secrets_, places);
   find_ends(text, secrets_, places);
   find_in_hex_dumps(text, secrets_, places);
-  std::ranges::sort(places, {}, &SecretPlace::begin);
+  sort_range(places, {}, &SecretPlace::begin);
 
   // Secrets that overlap get one mask.
   std::string shown;

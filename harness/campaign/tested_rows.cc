@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <string>
 
+#include "base/sort_range.h"
 #include "harness/run/refused_calls.h"
 #include "reports/text.h"
 
@@ -122,7 +123,7 @@ std::vector<reports::Row> tested_rows(const std::map<std::uint64_t, SeedReport>&
       (metric.id.starts_with("property_checks") ? of_properties : metrics).push_back(metric);
     }
   }
-  std::ranges::sort(of_errors, {}, [](const Metric& one) { return std::pair(~one.count, one.id); });
+  sort_range(of_errors, {}, [](const Metric& one) { return std::pair(~one.count, one.id); });
   if (!of_errors.empty())
     rows.push_back({"send errors", "records without an acknowledgement: " + metrics_text(of_errors),
                     has_room});

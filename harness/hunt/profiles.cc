@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/sort_range.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/system.h"
 
@@ -23,7 +24,7 @@ std::vector<Scenario> built_in_profiles(const System& system) {
 
   // The first profiles get the first runs. random.toml comes last, because its runs are the
   // longest.
-  std::ranges::sort(profiles, {}, [](const Scenario& profile) {
+  sort_range(profiles, {}, [](const Scenario& profile) {
     return std::pair(profile.name == "random", profile.name);
   });
   if (!profiles.empty()) return profiles;

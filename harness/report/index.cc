@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <filesystem>
 
+#include "base/sort_range.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
 #include "harness/report/replay.h"
@@ -37,8 +38,8 @@ std::vector<reports::Overview> overviews_in(const std::string& folder) {
           .name = name, .verdict = "damaged", .headline = read.error().detail, .failed = true};
     overviews.push_back(std::move(*read));
   }
-  std::ranges::sort(overviews, {},
-                    [](const reports::Overview& one) { return std::pair(!one.failed, one.name); });
+  sort_range(overviews, {},
+             [](const reports::Overview& one) { return std::pair(!one.failed, one.name); });
   return overviews;
 }
 
@@ -60,7 +61,7 @@ Result<std::vector<reports::IndexEntry>> reports_below(const std::string& folder
                        reports::is_marked_as_old(page)});
   }
   if (failure) return Error(Errc::io_error, folder + ": " + failure.message());
-  std::ranges::sort(entries, {}, &reports::IndexEntry::folder);
+  sort_range(entries, {}, &reports::IndexEntry::folder);
   return entries;
 }
 

@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/sort_range.h"
+
 namespace faultline::harness {
 namespace {
 
@@ -30,7 +32,7 @@ std::optional<Duration> outage_of(std::span<const reports::Operation> operations
   }
   if (steps.empty()) return std::nullopt;
 
-  std::ranges::sort(steps);
+  sort_range(steps);
   checkers::OutageTimer timer;
   for (const auto& [at, step] : steps) {
     if (step == Step::request) {

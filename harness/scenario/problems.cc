@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "base/suggest.h"
 
 namespace faultline::harness {
@@ -90,7 +91,7 @@ Position Problems::position_of(std::string path) const {
 }
 
 std::vector<Problem> Problems::take() && {
-  std::ranges::sort(found_, {}, [](const Problem& problem) {
+  sort_range(found_, {}, [](const Problem& problem) {
     return std::tie(problem.at, problem.path, problem.message);
   });
   return std::move(found_);

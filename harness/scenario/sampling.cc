@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "base/sort_range.h"
 #include "checkers/rules.h"
 #include "harness/faults/fault_reach.h"
 #include "harness/scenario/text_values.h"
@@ -68,7 +69,7 @@ class FaultSampler {
       return miss_of(*scenario_.system, topology_, fault.kind, fault).has_value();
     });
     for (const FaultSpec& fault : scenario_.faults) sampled_.fault_ids.push_back(fault.id);
-    std::ranges::sort(scenario_.faults, {}, [this](const FaultSpec& fault) {
+    sort_range(scenario_.faults, {}, [this](const FaultSpec& fault) {
       return std::tuple<std::int64_t, Duration, const std::string&>(
           has_episodes(scenario_) ? fault.turn : 0, fault.at.low, fault.id);
     });

@@ -4,6 +4,7 @@
 #include <numeric>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/steps/step_reader.h"
 
@@ -17,8 +18,7 @@ std::size_t count_faults(const Scenario& scenario) { return scenario.faults.size
 Scenario without_faults(Scenario scenario, const std::vector<bool>& out) {
   std::vector<std::size_t> order(scenario.faults.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
-  std::ranges::sort(order, {},
-                    [&](std::size_t i) { return std::pair(scenario.faults[i].kind, i); });
+  sort_range(order, {}, [&](std::size_t i) { return std::pair(scenario.faults[i].kind, i); });
   std::vector<bool> goes(out.size());
   for (std::size_t i = 0; i < out.size(); ++i) goes[order[i]] = out[i];
   erase_marked(scenario.faults, goes);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/names/printable.h"
+#include "base/sort_range.h"
 #include "harness/scenario/toml_parser.h"
 #include "harness/steps/step_runner.h"
 
@@ -14,7 +15,7 @@ namespace {
 
 // A parsed table is sorted, and a recorded step must equal itself when it is read back.
 void sort_keys_of_step(Node& node) {
-  std::ranges::sort(node.entries, {}, &Node::Entry::key);
+  sort_range(node.entries, {}, &Node::Entry::key);
   for (Node::Entry& entry : node.entries) sort_keys_of_step(entry.value);
   for (Node& item : node.items) sort_keys_of_step(item);
 }

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "harness/faults/fault_reach.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/system.h"
@@ -78,7 +79,7 @@ FaultSpec read_fault_step(FaultKind kind, const Source& source) {
 
 // A parsed table is sorted, and a step must equal itself when it is read back.
 ScenarioStep step_with_sorted_keys(std::string_view kind, Node arguments) {
-  std::ranges::sort(arguments.entries, {}, &Node::Entry::key);
+  sort_range(arguments.entries, {}, &Node::Entry::key);
   return {std::string(kind), std::move(arguments)};
 }
 

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "reports/html/markup.h"
 #include "reports/scene.h"
 
@@ -133,7 +134,7 @@ std::vector<Cause> witness_chain(const Diagram& diagram) {
     if (operation.is_in_witness() && &operation != last)
       chain.push_back(link(operation, Cause::Kind::reaction));
   }
-  std::ranges::sort(chain, {}, &Cause::at);
+  sort_range(chain, {}, &Cause::at);
   chain.push_back(link(*last, Cause::Kind::violation));
   return chain;
 }
@@ -149,8 +150,7 @@ std::vector<Time> decisive_instants(const Diagram& diagram, std::span<const Caus
 }
 
 std::vector<Time> detailed_instants(std::span<const Time> decisive, std::vector<Time> faults) {
-  std::ranges::sort(faults, {},
-                    [&](Time at) { return std::pair(distance_to(decisive, at, at), at); });
+  sort_range(faults, {}, [&](Time at) { return std::pair(distance_to(decisive, at, at), at); });
   std::set<Time> instants(decisive.begin(), decisive.end());
   const std::size_t most = instants.size() + max_detailed_faults;
   for (const Time at : faults) {

@@ -11,6 +11,7 @@
 #include <set>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "reports/explanation_text.h"
 #include "reports/html/details/long_texts.h"
 #include "reports/html/markup.h"
@@ -56,7 +57,7 @@ Json nearest(const std::vector<Duration>& distances, const std::function<Json(st
              std::size_t budget) {
   std::vector<std::pair<Duration, std::size_t>> order;
   for (std::size_t i = 0; i < distances.size(); ++i) order.emplace_back(distances[i], i);
-  std::ranges::sort(order);
+  sort_range(order);
 
   Json result{{"reach", in_seconds(Duration::max())}, {"items", Json::array()}};
   reserve_members(result, 8);
@@ -513,7 +514,7 @@ void complete_nearest_messages(Diagram& diagram) {
   };
   std::vector<std::pair<Duration, std::size_t>> order;
   for (const Message& message : messages) order.emplace_back(distance(message), order.size());
-  std::ranges::sort(order);
+  sort_range(order);
 
   std::size_t bytes = 0;
   Duration reach{};

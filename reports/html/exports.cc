@@ -8,6 +8,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "base/sort_range.h"
 #include "reports/explanation_text.h"
 #include "reports/html/report.h"
 #include "reports/json_text.h"
@@ -83,7 +84,7 @@ std::vector<GraphStep> graph_steps(const Summary& summary, const PageJson& run) 
     if (mark.at("kind") == "election" && at >= run.at("begin").get<double>())
       steps.push_back({at, text_of(mark, "lane"), text_of(mark, "text")});
   }
-  std::ranges::sort(steps, {}, [](const GraphStep& step) { return std::pair(step.at, step.kind); });
+  sort_range(steps, {}, [](const GraphStep& step) { return std::pair(step.at, step.kind); });
   if (steps.size() <= graph_steps_max) return steps;
 
   const std::size_t more = steps.size() - graph_steps_max;

@@ -5,6 +5,8 @@
 #include <tuple>
 #include <utility>
 
+#include "base/sort_range.h"
+
 namespace faultline::reports {
 
 std::string group_of(const checkers::Finding& finding) {
@@ -48,9 +50,8 @@ GroupTimeline group_timeline(const Diagram& diagram, const checkers::LogHistory&
     }
   }
 
-  std::ranges::sort(timeline.offsets, {}, [](const GroupOffset& it) {
-    return std::tie(it.at, it.operation, it.partition);
-  });
+  sort_range(timeline.offsets, {},
+             [](const GroupOffset& it) { return std::tie(it.at, it.operation, it.partition); });
   return timeline;
 }
 

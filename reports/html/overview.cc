@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 
+#include "base/sort_range.h"
 #include "checkers/impact.h"
 #include "checkers/rules.h"
 #include "reports/html/markup.h"
@@ -89,9 +90,9 @@ std::string outcomes_html(const Overview& overview) {
 std::string faults_html(const Statistics& statistics) {
   std::vector<std::pair<std::string, std::uint64_t>> faults(statistics.faults.begin(),
                                                             statistics.faults.end());
-  std::ranges::sort(faults, {},
-                    // Most frequent first.
-                    [](const auto& fault) { return std::pair(~fault.second, fault.first); });
+  sort_range(faults, {},
+             // Most frequent first.
+             [](const auto& fault) { return std::pair(~fault.second, fault.first); });
   std::string rows;
   for (const auto& [kind, count] : faults)
     rows += bar_html(kind, count, faults.front().second, "fault") + "\n";
@@ -156,7 +157,7 @@ std::string counted_row(const std::string& count, std::string_view what,
 
 std::string anomalies_html(const std::map<std::string, std::uint64_t>& runs) {
   std::vector<std::pair<std::string, std::uint64_t>> rules(runs.begin(), runs.end());
-  std::ranges::sort(rules, {}, [](const auto& rule) { return checkers::rank_of(rule.first); });
+  sort_range(rules, {}, [](const auto& rule) { return checkers::rank_of(rule.first); });
   std::string rows;
   for (const auto& [rule, count] : rules)
     rows += counted_row(runs_text(count), rule, markup(promise_of(rule)));
@@ -168,7 +169,7 @@ std::string rule_cards(const Overview& overview) {
   const Statistics& statistics = overview.statistics;
   std::vector<checkers::Examined> sets = statistics.examined;
   // The highest count comes first.
-  std::ranges::sort(sets, {}, [](const auto& set) { return std::pair(~set.count, set.noun); });
+  sort_range(sets, {}, [](const auto& set) { return std::pair(~set.count, set.noun); });
 
   std::set<std::string> counted;
   std::set<std::string> held;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/sort_range.h"
 #include "reports/html/markup.h"
 
 namespace faultline::reports {
@@ -67,8 +68,8 @@ void add_milestones(std::vector<PictureRow>& rows, const Diagram& diagram,
     more.push_back({mark.at, mark.lane,
                     mark.kind == Mark::Kind::isr ? mark.text : mark.lane + ": " + mark.text});
   }
-  std::ranges::sort(more, {},
-                    [&](const PictureRow& row) { return distance_to(instants, row.at, row.at); });
+  sort_range(more, {},
+             [&](const PictureRow& row) { return distance_to(instants, row.at, row.at); });
   more.resize(std::min(more.size(), max_milestones));
   rows.insert(rows.end(), more.begin(), more.end());
 }
@@ -93,7 +94,7 @@ std::vector<PictureRow> picture_rows(const Diagram& diagram, std::span<const Cau
                     colours[static_cast<std::size_t>(chain[i].kind)]});
   add_milestones(rows, diagram, decisive_instants(diagram, chain));
   if (rows.empty()) rows.push_back({diagram.end, "", "the run ends"});
-  std::ranges::sort(rows, {}, [](const PictureRow& row) { return std::pair(row.at, row.number); });
+  sort_range(rows, {}, [](const PictureRow& row) { return std::pair(row.at, row.number); });
   return rows;
 }
 

@@ -7,6 +7,8 @@
 #include <map>
 #include <utility>
 
+#include "base/sort_range.h"
+
 namespace faultline::reports {
 namespace {
 
@@ -107,7 +109,7 @@ Plot latency(const Diagram& diagram, const Steps& steps) {
       times[steps.of(operation.end)].push_back(operation.end - operation.begin);
   }
   for (auto& [step, all] : times) {
-    std::ranges::sort(all);
+    sort_range(all);
     plot.rows[step].values = {in_ms(all[all.size() / 2]), in_ms(all.back())};
   }
   return plot;
@@ -123,7 +125,7 @@ void add_waits(Plot& plot, const Steps& steps, const std::vector<const Operation
     last = std::max(last, write->end);
   }
   ends.push_back(last);
-  std::ranges::sort(ends);
+  sort_range(ends);
 
   for (const Operation* write : writes) {
     const Time until = *std::ranges::lower_bound(ends, std::min(write->begin, last));

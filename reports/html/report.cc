@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/sort_range.h"
 #include "reports/explanation_text.h"
 #include "reports/html/assets.h"
 #include "reports/html/details/trails_json.h"
@@ -82,7 +83,7 @@ std::string parts_html(const Summary& summary) {
 std::string life_html(const RecordLife& life) {
   std::vector<Duration> instants;
   for (const LifeStep& step : life.steps) instants.insert(instants.end(), {step.from, step.until});
-  std::ranges::sort(instants);
+  sort_range(instants);
   instants.erase(std::unique(instants.begin(), instants.end()), instants.end());
   const auto percent = [&](Duration at) {
     return 100 * (std::ranges::lower_bound(instants, at) - instants.begin()) / std::ssize(instants);

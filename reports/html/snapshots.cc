@@ -5,6 +5,8 @@
 #include <set>
 #include <utility>
 
+#include "base/sort_range.h"
+
 namespace faultline::reports {
 namespace {
 
@@ -28,7 +30,7 @@ std::vector<Time> nearest_losses(const LogTimeline& log, std::span<const Time> i
   }
 
   if (!named.empty()) losses = std::move(named);
-  std::ranges::sort(losses, {}, [&](Time at) { return distance_to(instants, at, at); });
+  sort_range(losses, {}, [&](Time at) { return distance_to(instants, at, at); });
   losses.resize(std::min(losses.size(), losses_shown));
   return losses;
 }

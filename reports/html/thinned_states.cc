@@ -4,6 +4,8 @@
 #include <map>
 #include <numeric>
 
+#include "base/sort_range.h"
+
 namespace faultline::reports {
 namespace {
 
@@ -49,10 +51,9 @@ std::vector<KeptState> thinned_states(const LogTimeline& log, std::span<const Ti
 
   std::vector<std::size_t> order(states.size());
   std::iota(order.begin(), order.end(), 0);
-  std::ranges::sort(order, {},
-                    [&](std::size_t i) { return std::tuple(ranks[i], distances[i], i); });
+  sort_range(order, {}, [&](std::size_t i) { return std::tuple(ranks[i], distances[i], i); });
   order.resize(std::min(order.size(), count));
-  std::ranges::sort(order);
+  sort_range(order);
 
   std::vector<KeptState> kept;
   for (const std::size_t i : order) kept.push_back({&states[i], untils[i]});

@@ -4,6 +4,7 @@
 #include <array>
 #include <map>
 
+#include "base/sort_range.h"
 #include "reports/finding.h"
 #include "reports/scene.h"
 
@@ -48,7 +49,7 @@ void add_reads(TransactionTimeline& timeline, const checkers::LogHistory& histor
       if (history.partition_name(record.partition) == timeline.partition)
         offsets.push_back(record.offset);
     }
-    std::ranges::sort(offsets);
+    sort_range(offsets);
     if (!offsets.empty())
       timeline.reads.push_back(
           {end_of(done), history.names.process(done.process), std::move(offsets)});

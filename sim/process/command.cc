@@ -16,6 +16,7 @@
 #include <span>
 #include <sstream>
 
+#include "base/sort_range.h"
 #include "base/text.h"
 
 namespace faultline::sim::process {
@@ -106,8 +107,7 @@ void normalize_environment() {
   count -= removed.size();
   environ[count] = nullptr;
 
-  std::ranges::sort(std::span(environ, count), {},
-                    [](std::string_view variable) { return variable; });
+  sort_range(std::span(environ, count), {}, [](std::string_view variable) { return variable; });
 }
 
 const char* inherited_value(const std::string& name) { return std::getenv(name.c_str()); }
@@ -165,8 +165,8 @@ std::optional<std::string> directory_with(const std::string& executable,
     glob_t found{};
     ::glob(pattern.c_str(), 0, nullptr, &found);
     const std::span paths(found.gl_pathv, found.gl_pathc);
-    std::ranges::sort(
-        paths, [](const char* one, const char* other) { return ::strverscmp(one, other) > 0; });
+    sort_range(paths,
+               [](const char* one, const char* other) { return ::strverscmp(one, other) > 0; });
     directories.insert(directories.end(), paths.begin(), paths.end());
     ::globfree(&found);
   }

@@ -7,6 +7,8 @@
 #include <array>
 #include <set>
 
+#include "base/sort_range.h"
+
 namespace faultline::zookeeper {
 namespace {
 
@@ -61,7 +63,7 @@ StoredAcl::StoredAcl(Acl entries) : entries_(std::move(entries)) {
   // An ACL takes memory even if it differs from the common ACLs only in its permissions.
   if (entries_.size() > 1) bytes_ += entries_.size() * sizeof(AclEntry);
 
-  std::ranges::sort(grants, id_before, &IdGrant::id);
+  sort_range(grants, id_before, &IdGrant::id);
   for (const IdGrant& grant : grants) {
     if (of_ids_.empty() || *of_ids_.back().id != *grant.id) of_ids_.push_back({grant.id, 0});
     of_ids_.back().permissions |= grant.permissions;
@@ -90,7 +92,7 @@ void AccessCheck::index_identities() {
         identity.scheme == "ip" ? parse_subnet(identity.id) : std::nullopt;
     if (host) hosts_.push_back(*host);
   }
-  std::ranges::sort(sorted_, id_before);
+  sort_range(sorted_, id_before);
   is_super_ = std::ranges::count(identities_, super_user()) > 0;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "base/sort_range.h"
 #include "zookeeper/protocol/path.h"
 
 namespace faultline::zookeeper {
@@ -53,7 +54,7 @@ Indexes changes_in(const std::vector<Indexes>& lists, const Indexes& chosen) {
   for (const std::uint32_t list : chosen)
     changes.insert(changes.end(), lists[list].begin(), lists[list].end());
   if (chosen.size() == 1) return changes;
-  std::ranges::sort(changes);
+  sort_range(changes);
   changes.erase(std::unique(changes.begin(), changes.end()), changes.end());
   return changes;
 }

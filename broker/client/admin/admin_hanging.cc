@@ -6,6 +6,7 @@
 #include <ranges>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "broker/client/admin/admin_error.h"
 #include "broker/client/admin/admin_transactions.h"
 #include "broker/client/admin/visibility.h"
@@ -121,7 +122,7 @@ ClientResult<OpenTransactions> TransactionAdmin::open_in(const std::set<TopicPar
                                                          Time deadline) {
   const auto attempt = [&] { return ask_for_open(cluster_, partitions, deadline); };
   OpenTransactions open = TRY(cluster_.retrying(deadline, attempt));
-  std::ranges::sort(open, {}, first_record_of);
+  sort_range(open, {}, first_record_of);
   return open;
 }
 

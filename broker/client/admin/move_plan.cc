@@ -7,6 +7,8 @@
 #include <tuple>
 #include <utility>
 
+#include "base/sort_range.h"
+
 namespace faultline::client {
 namespace {
 
@@ -41,7 +43,7 @@ class Planner {
   void spread_over_racks() {
     for (std::size_t index = 0; index < rows_.size(); ++index) {
       Ids donors = rows_[index].replicas;
-      std::ranges::sort(donors, std::greater(), [&](Id id) { return std::pair(load(id), id); });
+      sort_range(donors, std::greater(), [&](Id id) { return std::pair(load(id), id); });
       for (const Id from : donors) {
         if (!layout_.serving.contains(from) || rack_mates(index, from, from) == 0) continue;
         const std::optional<Id> to = best_target(index, from, {});
@@ -55,7 +57,7 @@ class Planner {
   /// Returns false if no move helps.
   bool even_out_once() {
     Ids by_load(layout_.serving.begin(), layout_.serving.end());
-    std::ranges::sort(by_load, {}, [&](Id id) { return std::pair(load(id), id); });
+    sort_range(by_load, {}, [&](Id id) { return std::pair(load(id), id); });
     for (auto from = by_load.rbegin(); from != by_load.rend(); ++from) {
       for (const Id to : by_load) {
         if (load(*from) < load(to) + 2) break;
@@ -79,8 +81,8 @@ class Planner {
 
     for (bool passed = true; passed;) {
       Ids by_leaders(layout_.serving.begin(), layout_.serving.end());
-      std::ranges::sort(by_leaders, std::greater(),
-                        [&](Id id) { return std::pair(brokers_[id].leader_count, id); });
+      sort_range(by_leaders, std::greater(),
+                 [&](Id id) { return std::pair(brokers_[id].leader_count, id); });
       passed = std::ranges::any_of(by_leaders, [&](Id from) { return pass_leadership(from); });
     }
   }

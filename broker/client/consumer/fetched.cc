@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/endian.h"
+#include "base/sort_range.h"
 #include "broker/client/producer/batch.h"
 
 namespace faultline::client {
@@ -19,7 +20,7 @@ Result<FetchedBatches> FetchedBatches::cut(const Slice& records, std::int64_t po
                                            std::vector<Aborted> aborted) {
   FetchedBatches fetched;
   fetched.aborted_ = std::move(aborted);
-  std::ranges::sort(fetched.aborted_, std::greater{}, &Aborted::first_offset);
+  sort_range(fetched.aborted_, std::greater{}, &Aborted::first_offset);
 
   protocol::BatchIterator batches(records);
   for (;;) {

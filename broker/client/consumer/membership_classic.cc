@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "base/sort_range.h"
 #include "broker/client/consumer/assignors.h"
 #include "broker/client/consumer/membership.h"
 #include "broker/protocol/consumer_protocol.h"
@@ -156,9 +157,8 @@ class ClassicMember {
   // Computes the assignments of all members. Only the group's leader calls this.
   ClientResult<std::vector<SyncGroupRequest::Assignment>> lead(JoinGroupResponse& joined) {
     // In this order a static member gets the same range after a restart.
-    std::ranges::sort(joined.members, {}, [](const auto& one) {
-      return std::tie(one.group_instance_id, one.member_id);
-    });
+    sort_range(joined.members, {},
+               [](const auto& one) { return std::tie(one.group_instance_id, one.member_id); });
     std::vector<Subscriber> subscribers;
     for (const JoinGroupResponse::Member& one : joined.members) {
       const protocol::ConsumerProtocolSubscription said =

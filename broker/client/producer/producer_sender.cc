@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "base/sort_range.h"
 #include "broker/client/producer/batch.h"
 #include "broker/client/producer/producer.h"
 
@@ -66,9 +67,8 @@ std::vector<Producer::Addressed> Producer::ready_batches(Sends which, Time now, 
     if (batch == nullptr || (batch == queue.batches.front()) != (which == Sends::first)) continue;
     ready.push_back({&queue, std::move(batch)});
   }
-  std::ranges::sort(ready, {}, [](const Addressed& one) {
-    return std::tie(one.queue->sent, one.queue->partition);
-  });
+  sort_range(ready, {},
+             [](const Addressed& one) { return std::tie(one.queue->sent, one.queue->partition); });
   return ready;
 }
 
@@ -173,9 +173,8 @@ void Producer::find_leader(Queue& queue) {
 }
 
 void Producer::launch(Request request) {
-  std::ranges::sort(request.batches, {}, [](const Addressed& one) -> const TopicPartition& {
-    return one.queue->partition;
-  });
+  sort_range(request.batches, {},
+             [](const Addressed& one) -> const TopicPartition& { return one.queue->partition; });
   ++in_flight_[request.broker];
   tasks_.spawn("producer.request", [this, request = std::move(request)] { send_request(request); });
 }

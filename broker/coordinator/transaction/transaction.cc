@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "broker/metadata/topic_name.h"
 #include "codec/tables.h"
 
@@ -75,7 +76,7 @@ Result<std::vector<TopicPartition>> partitions_of(const LogValue& value) {
       return Error(Errc::malformed, "the name of a topic");
     for (const std::int32_t index : topic.partition_ids) partitions.push_back({topic.topic, index});
   }
-  std::ranges::sort(partitions);
+  sort_range(partitions);
   return partitions;
 }
 

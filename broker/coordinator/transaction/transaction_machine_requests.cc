@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/sort_range.h"
 #include "broker/catalog/bugs.h"
 #include "broker/catalog/counters.h"
 #include "broker/catalog/probes.h"
@@ -92,7 +93,7 @@ Outcome<> TransactionMachine::add(Step& step, const std::string& id, Producer pr
                                   std::vector<TopicPartition> partitions) {
   step.caused_by(coordinator::StepCause::add, id, {}, producer.epoch, producer.id);
   const Transaction* present = TRY(held_by(id, producer));
-  std::ranges::sort(partitions);
+  sort_range(partitions);
   partitions.erase(std::unique(partitions.begin(), partitions.end()), partitions.end());
   if (present->state == State::ongoing && std::ranges::includes(present->partitions, partitions))
     return {};

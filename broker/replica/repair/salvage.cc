@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "base/sort_range.h"
+
 namespace faultline {
 namespace {
 
@@ -53,7 +55,7 @@ Result<std::vector<LogDamageReport>> find_damaged_logs(PartitionDirectories& dir
     if (!segments.empty() || report.lost_checkpoint) reports.push_back(std::move(report));
   }
 
-  std::ranges::sort(reports, {}, &LogDamageReport::name);
+  sort_range(reports, {}, &LogDamageReport::name);
 
   // Report non-empty logs whose directories have disappeared.
   for (const TopicIdPartition& id : directories.extents().logs()) {

@@ -7,6 +7,7 @@
 #include <charconv>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "checkers/formats/convert/log_history_builder.h"
 #include "checkers/formats/operation_syntax.h"
 
@@ -147,7 +148,7 @@ Result<> MessagingConverter::read_initial(const EventReader& reader) {
     amounts.push_back(balance);
   }
   if (amounts.empty()) amounts.push_back(initial_.of(""));
-  std::ranges::sort(history_.accounts);
+  sort_range(history_.accounts);
 
   std::int64_t total = 0;
   for (const Value& amount : amounts) {

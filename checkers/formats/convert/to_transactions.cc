@@ -6,6 +6,7 @@
 #include <limits>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "checkers/formats/convert/log_history_builder.h"
 #include "checkers/formats/write/write_value.h"
 
@@ -256,7 +257,7 @@ ReadTransactions TransactionConverter::take() && {
   for (const Open& open : open_) {
     if (open.in_use) left.push_back(&open);
   }
-  std::ranges::sort(left, {}, [](const Open* open) { return open->id; });
+  sort_range(left, {}, [](const Open* open) { return open->id; });
   for (const Open* open : left) {
     add_known(*open);
     builder_.leave_open(open->id);

@@ -19,6 +19,7 @@
 #include <limits>
 #include <tuple>
 
+#include "base/sort_range.h"
 #include "checkers/formats/read/form_parser.h"
 #include "checkers/formats/read/readers.h"
 
@@ -279,7 +280,7 @@ class PorcupineReader final : public EventReader {
       const Value entries[] = {Value::text("op"), Value::integer(i)};
       numbers_.push_back(Value::items(kept_.copy(std::span<const Value>(entries)), Kind::map));
     }
-    std::ranges::sort(events_, [](const TimedEvent& a, const TimedEvent& b) {
+    sort_range(events_, [](const TimedEvent& a, const TimedEvent& b) {
       return std::tie(a.time, a.returned, a.operation) < std::tie(b.time, b.returned, b.operation);
     });
   }

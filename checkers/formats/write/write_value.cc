@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/sort_range.h"
 #include "checkers/formats/utf8.h"
 #include "checkers/formats/value.h"
 #include "checkers/formats/write/write_value.h"
@@ -189,7 +190,7 @@ std::string to_canonical_edn(const Value& value) {
   }
 
   if (value.is_sequence()) return fmt::format("[{}]", fmt::join(parts, " "));
-  std::ranges::sort(parts);
+  sort_range(parts);
   return fmt::format("{}{{{}}}", value.is_map() ? "" : "#", fmt::join(parts, " "));
 }
 

@@ -2,6 +2,8 @@
 
 #include <array>
 
+#include "base/sort_range.h"
+
 namespace faultline::checkers {
 namespace {
 
@@ -28,7 +30,7 @@ std::vector<std::int64_t> boundaries_of(std::initializer_list<const ShareRecords
       more.push_back(run.last + 1);
     }
   }
-  std::ranges::sort(more);
+  sort_range(more);
   more.erase(std::unique(more.begin(), more.end()), more.end());
   more.erase(more.begin(), std::ranges::lower_bound(more, 0));
   return more;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "base/sort_range.h"
+
 namespace faultline::cli {
 namespace {
 
@@ -50,7 +52,7 @@ Result<Node> node_of_json(const nlohmann::ordered_json& json, const std::string&
       Node read = TRY(node_of_json(value, harness::path_below(path, key)));
       node.entries.push_back({key, std::move(read)});
     }
-    std::ranges::sort(node.entries, {}, &Node::Entry::key);
+    sort_range(node.entries, {}, &Node::Entry::key);
   }
   return node;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/sort_range.h"
 #include "harness/systems/broker/faults/target_nodes.h"
 #include "harness/systems/broker/liveness/convergence.h"
 #include "harness/systems/broker/monitors/snapshot.h"
@@ -50,7 +51,7 @@ std::vector<std::int32_t> MemoryView::ids_of(const Target& target) const {
              state_.now() < after(asked->second, voting_request_life);
     });
   }
-  std::ranges::sort(ids);
+  sort_range(ids);
   return ids;
 }
 

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/sort_range.h"
 #include "harness/systems/operations/operator.h"
 
 namespace faultline::harness::operations {
@@ -95,8 +96,8 @@ Result<> Operator::correct_stale_files(const std::function<bool()>& is_done) {
   const NodeList correct = planned_nodes_.value_or(site_.nodes());
   std::vector<std::int32_t> stale = ids_of(
       [&](const Member& node) { return correct.contains(node.id) && node.listed != correct; });
-  std::ranges::sort(stale, {},
-                    [&](std::int32_t id) { return std::pair(member(id).machine->is_ready(), id); });
+  sort_range(stale, {},
+             [&](std::int32_t id) { return std::pair(member(id).machine->is_ready(), id); });
 
   for (const std::int32_t id : stale) {
     if (TRY(happens_soon(is_done))) break;

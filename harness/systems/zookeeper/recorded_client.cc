@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/sort_range.h"
 #include "checkers/coordination/timeline.h"
 
 namespace faultline::harness::zk {
@@ -69,7 +70,7 @@ Step answered(Step step, const zookeeper::Operation& operation,
   if (operation.code == OpCode::get_children2) {
     step.kind = Step::Kind::listed;
     step.children = response.names;
-    std::ranges::sort(step.children);
+    sort_range(step.children);
   }
   if (is_ok && is_sequential(operation.mode)) {
     step.kind = Step::Kind::numbered;

@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/sort_range.h"
 
 namespace faultline::raft {
 
@@ -19,7 +20,7 @@ constexpr std::size_t voter_bytes = 64;  // The approximate size of a key and an
 }  // namespace
 
 VoterSet::VoterSet(std::vector<Voter> voters) : voters_(std::move(voters)) {
-  std::ranges::sort(voters_, {}, &Voter::key);
+  sort_range(voters_, {}, &Voter::key);
   const auto same_node = [](const Voter& a, const Voter& b) { return a.key.node == b.key.node; };
   ENSURE(std::ranges::adjacent_find(voters_, same_node) == voters_.end());
 }

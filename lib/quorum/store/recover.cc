@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/sort_range.h"
 #include "base/text.h"
 #include "quorum/catalog/bugs.h"
 #include "quorum/store/store.h"
@@ -123,7 +124,7 @@ Result<std::vector<raft::Position>> Store::list_snapshots() {
   for (const DirectoryEntry& entry : TRY(env_.disk.list(options_.directory, deadline()))) {
     if (const auto position = position_in(entry.name)) snapshots.push_back(*position);
   }
-  std::ranges::sort(snapshots, {}, &raft::Position::index);
+  sort_range(snapshots, {}, &raft::Position::index);
   return snapshots;
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/endian.h"
+#include "base/sort_range.h"
 
 namespace faultline::quorum::wire {
 namespace {
@@ -117,7 +118,7 @@ Result<raft::VoterSet> from_wire(const std::vector<Voter>& voters) {
   std::vector<raft::NodeId> nodes;
   nodes.reserve(result.size());
   for (const raft::Voter& voter : result) nodes.push_back(voter.key.node);
-  std::ranges::sort(nodes);
+  sort_range(nodes);
   if (std::ranges::adjacent_find(nodes) != nodes.end()) return broken("a node is two voters");
   return raft::VoterSet(std::move(result));
 }

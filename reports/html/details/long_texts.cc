@@ -8,6 +8,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/sort_range.h"
 #include "reports/html/diagram_json.h"
 #include "reports/json_text.h"
 
@@ -44,10 +45,10 @@ void add_long_texts(nlohmann::ordered_json& list, std::span<const Message> messa
       texts.push_back({0, distance_to(instants, message.sent, message.sent), i, &message.content});
   }
   const auto order = [](const LongText& it) { return std::tuple(it.turn, it.distance, it.item); };
-  std::ranges::sort(texts, {}, order);
+  sort_range(texts, {}, order);
   std::map<std::string_view, std::size_t> turns;
   for (LongText& text : texts) text.turn = turns[text.content->kind]++;
-  std::ranges::sort(texts, {}, order);
+  sort_range(texts, {}, order);
 
   auto rests = nlohmann::ordered_json::array();
   std::map<std::string_view, std::size_t> places;

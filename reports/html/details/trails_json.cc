@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/sort_range.h"
 #include "reports/html/diagram_json.h"
 #include "reports/json_text.h"
 
@@ -91,7 +92,7 @@ class TrailsWriter {
           row.distance = std::min(row.distance, distance_to(instants_, step.at, step.at));
       }
     }
-    std::ranges::sort(rows, {}, [](const TrailRow& row) {
+    sort_range(rows, {}, [](const TrailRow& row) {
       return std::tuple(!row.is_blamed, row.distance, row.trails.data());
     });
     return rows;

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "base/sort_range.h"
+
 namespace faultline::sim::process {
 namespace {
 
@@ -109,7 +111,7 @@ std::vector<Thread*> Futexes::waiters_of(const Thread& caller, const FutexWait& 
   for (Thread& thread : scheduler_.threads) {
     if (waits_on(thread, caller, futex)) waiters.push_back(&thread);
   }
-  std::ranges::sort(waiters, {}, [](const Thread* waiter) { return waiter->call->began; });
+  sort_range(waiters, {}, [](const Thread* waiter) { return waiter->call->began; });
   waiters.resize(std::min(waiters.size(), static_cast<std::size_t>(count_max)));
   return waiters;
 }

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/sort_range.h"
 #include "sim/process/command.h"
 #include "sim/process/files/file_copy.h"
 #include "sim/process/files/paths.h"
@@ -137,7 +138,7 @@ Result<> OutsideFiles::restore() {
   // The order of inode numbers differs between runs.
   std::vector<OutsideFile*> files;
   for (auto& [key, file] : container_.stored.outside) files.push_back(&file);
-  std::ranges::sort(files, {}, &OutsideFile::number);
+  sort_range(files, {}, &OutsideFile::number);
 
   for (OutsideFile* file : files) {
     file->is_mapped = false;

@@ -6,6 +6,7 @@
 #include <map>
 #include <vector>
 
+#include "base/sort_range.h"
 #include "broker/log/compaction/compactor.h"
 #include "broker/node/full_limits.h"
 #include "broker/replica/repair/repair.h"
@@ -70,8 +71,8 @@ protocol::FullLimit describe_limit(std::string_view name,
 
 std::vector<protocol::Strays> describe_strays(Broker& broker) {
   std::vector<StrayLog> strays = broker.strays().current();
-  std::ranges::sort(strays, std::greater(),
-                    [](const StrayLog& one) { return std::tie(one.bytes, one.path); });
+  sort_range(strays, std::greater(),
+             [](const StrayLog& one) { return std::tie(one.bytes, one.path); });
   std::vector<protocol::Strays> described;
   for (const StrayLog& stray : strays) {
     auto sum = std::ranges::find(described, stray.home->path, &protocol::Strays::log_dir);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/sort_range.h"
 #include "harness/systems/broker/assess/candidates.h"
 #include "harness/systems/broker/assess/model.h"
 
@@ -92,8 +93,7 @@ std::vector<std::string> costs_of(std::span<const FaultRow> before,
 
 Result<std::vector<Change>> FixSearch::find(const FaultRow& row, Column column) {
   std::vector<Measured> by_impact = row.runs;
-  std::ranges::sort(by_impact, {},
-                    [&](const Measured& run) { return std::pair(-run[column], run.seed); });
+  sort_range(by_impact, {}, [&](const Measured& run) { return std::pair(-run[column], run.seed); });
   Cell cell{row, column, {}};
   for (const Measured& run : by_impact) cell.seeds.push_back(run.seed);
 
@@ -193,7 +193,7 @@ Result<Recommendation> recommend(Runs& runs, const Setup& setup, std::span<const
   if (has_grown)
     recommendation.rows = TRY(measure_again(runs, with_changes(setup, changes), table, hunts));
 
-  std::ranges::sort(changes, {}, &Change::key);
+  sort_range(changes, {}, &Change::key);
   recommendation.costs = costs_of(table, recommendation.rows);
   return recommendation;
 }

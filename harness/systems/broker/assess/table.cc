@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/sort_range.h"
 #include "checkers/service.h"
 #include "harness/run/run.h"
 #include "harness/scenario/text_values.h"
@@ -38,7 +39,7 @@ Property bound_on(Measure measure, Duration most) {
 std::int64_t FaultRow::median(Column column) const {
   std::vector<std::int64_t> values;
   for (const Measured& run : runs) values.push_back(run[column]);
-  std::ranges::sort(values);
+  sort_range(values);
   return values[checkers::nearest_rank(values.size(), 50)];
 }
 
@@ -86,7 +87,7 @@ Result<Hunt> hunt_combinations(Runs& runs, const Setup& setup, std::span<const F
   for (const StandardFault& fault : fault_combinations()) faults.push_back(&fault);
   std::vector<FaultRow> tried = TRY(measure_rows(runs, setup, faults, {seed, seed}));
   std::erase_if(tried, [](const FaultRow& row) { return row.first_aborted() != nullptr; });
-  std::ranges::sort(tried, {}, [](const FaultRow& row) {
+  sort_range(tried, {}, [](const FaultRow& row) {
     return std::pair(row.fault->steps.size(), row.fault->name);
   });
 

@@ -6,6 +6,7 @@
 #include <ranges>
 #include <tuple>
 
+#include "base/sort_range.h"
 #include "base/stable_sort.h"
 #include "harness/systems/kafka/subjects.h"
 #include "harness/systems/quorum/replica_state.h"
@@ -97,7 +98,7 @@ void ClusterObserver::add_to(reports::Diagram& diagram) && {
 std::vector<std::string> ClusterObserver::names_of(const std::vector<std::int32_t>& ids) {
   std::vector<std::string> names;
   for (const std::int32_t id : ids) names.push_back(broker_called(id));
-  std::ranges::sort(names);
+  sort_range(names);
   return names;
 }
 

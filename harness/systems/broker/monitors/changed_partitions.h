@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/sort_range.h"
 #include "harness/systems/broker/monitors/watched_cluster.h"
 
 namespace faultline::harness {
@@ -41,7 +42,7 @@ class ChangedPartitions {
       return;
     }
 
-    std::ranges::sort(ids_);
+    sort_range(ids_);
     ids_.erase(std::ranges::unique(ids_).begin(), ids_.end());
     for (const TopicIdPartition& id : ids_) {
       if (const auto* const record = image.partition(id.topic_id, id.partition))

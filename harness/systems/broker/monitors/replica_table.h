@@ -15,6 +15,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "base/sort_range.h"
 #include "harness/systems/broker/monitors/changed_replicas.h"
 #include "harness/systems/broker/monitors/running_server.h"
 #include "harness/systems/broker/monitors/scope.h"
@@ -49,7 +50,7 @@ class ReplicaTable {
     void take(const RunningServer& server, Check&& check) {
       std::vector<Row*>& unseen = table_.processes_[server.index].unseen[reader_];
       if (unseen.empty()) return;
-      std::ranges::sort(unseen, {}, &Row::id);
+      sort_range(unseen, {}, &Row::id);
       std::size_t kept = 0;
       for (Row* const row : unseen) {
         if (check(*row->partition) == Recheck::always) {

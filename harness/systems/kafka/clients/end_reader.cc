@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "broker/client/cluster.h"
 #include "broker/client/consumer/fetched.h"
 #include "broker/client/offsets.h"
@@ -176,7 +177,7 @@ std::vector<EndReader::Answer> EndReader::add_to(checkers::LogHistory& history, 
     std::int32_t& last = last_epochs[reads[i].record.partition];
     last = std::max(last, reads[i].leader_epoch);
   }
-  std::ranges::sort(events);
+  sort_range(events);
 
   // The fetches are a process of their own, because they have a position in the log.
   std::int32_t process = 0;
@@ -230,7 +231,7 @@ std::vector<EndReader::Answer> EndReader::add_to(checkers::LogHistory& history, 
     }
   }
   if (!history.attributes.empty()) history.attributes.resize(history.records.size());
-  std::ranges::sort(history.operations, {}, &checkers::LogOperation::invoke_index);
+  sort_range(history.operations, {}, &checkers::LogOperation::invoke_index);
 
   std::vector<Answer> answers;
   for (std::size_t i = 0; i < reads.size(); ++i) {
@@ -244,7 +245,7 @@ std::vector<EndReader::Answer> EndReader::add_to(checkers::LogHistory& history, 
                        read.leader_epoch, read.leader_epoch < newest});
     poll->may_be_stale = answers.back().may_be_deposed;
   }
-  std::ranges::sort(answers, {}, &Answer::operation);
+  sort_range(answers, {}, &Answer::operation);
   return answers;
 }
 

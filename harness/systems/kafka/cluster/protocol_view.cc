@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/sort_range.h"
 #include "broker/client/admin/admin.h"
 #include "broker/client/coordinator.h"
 #include "broker/metadata/features.h"
@@ -24,7 +25,7 @@ client::ClusterConfig observer_config(const RunState& state) {
 }
 
 std::vector<std::string> sorted_brokers(const RunState& state, std::vector<std::int32_t> ids) {
-  std::ranges::sort(ids);
+  sort_range(ids);
   std::vector<std::string> names;
   for (const std::int32_t id : ids) names.push_back(state.node_of(id));
   return names;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/sort_range.h"
 #include "checkers/service.h"
 
 namespace faultline::harness::verify {
@@ -54,7 +55,7 @@ std::vector<PartitionOutage> outages_of_partitions(const checkers::LogHistory& h
 std::vector<Outage> write_outages(const checkers::LogHistory& history, Time load_end,
                                   Duration length_min) {
   std::vector<PartitionOutage> parts = outages_of_partitions(history, load_end, length_min);
-  std::ranges::sort(parts, {}, &PartitionOutage::begin);
+  sort_range(parts, {}, &PartitionOutage::begin);
   std::vector<Outage> outages;
   std::set<std::size_t> affected;  // The partitions that the last outage affects.
   for (const PartitionOutage& part : parts) {

@@ -4,6 +4,7 @@
 #include <map>
 #include <tuple>
 
+#include "base/sort_range.h"
 #include "broker/client/admin/admin.h"
 #include "broker/protocol/messages/elect_leaders.h"
 #include "harness/run/client_pause.h"
@@ -267,7 +268,7 @@ class AdminLoad {
     const std::vector<std::string> names = voter_names(state_.scenario);
     // After its removal, a lost directory stays listed as an observer for a while. Sort by log
     // length so that its replacement comes first.
-    std::ranges::sort(quorum->observers, {}, [](const auto& one) {
+    sort_range(quorum->observers, {}, [](const auto& one) {
       return std::tuple(-one.log_end_offset, one.id, one.directory);
     });
     for (const client::QuorumReplica& observer : quorum->observers) {

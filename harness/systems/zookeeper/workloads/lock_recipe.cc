@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "base/sort_range.h"
+
 namespace faultline::harness::zk {
 namespace {
 
@@ -33,7 +35,7 @@ Result<Hold> acquire(Worker& worker, const std::string& parent, Time deadline) {
   const std::string prefix = lock_prefix_of(worker);
   for (;;) {
     Response listed = TRY(worker.retry({.code = OpCode::get_children2, .path = parent}));
-    std::ranges::sort(listed.names, {}, number_in);
+    sort_range(listed.names, {}, number_in);
     const auto own = find_own_znode(listed.names, prefix);
     if (own == listed.names.end()) {
       if (TRY(worker.call(creation(parent + "/" + prefix, CreateMode::ephemeral_sequential)))

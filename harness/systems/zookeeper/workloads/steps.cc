@@ -5,6 +5,7 @@
 #include <memory>
 #include <set>
 
+#include "base/sort_range.h"
 #include "harness/systems/zookeeper/deployment.h"
 #include "harness/systems/zookeeper/step_kinds.h"
 #include "harness/systems/zookeeper/workloads/lock_recipe.h"
@@ -46,7 +47,7 @@ StepOutcome outcome_of_response(Response response) {
   const auto add = [&](const char* key, const auto& value) {
     outcome.value.entries.push_back({key, node_of(value)});
   };
-  std::ranges::sort(response.names);
+  sort_range(response.names);
   if (is_create(response.code)) add("path", response.path);
   if (response.code == OpCode::exists) add("exists", !is_missing);
   if (response.code == OpCode::get_children2) add("children", response.names);

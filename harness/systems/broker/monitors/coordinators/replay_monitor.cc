@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/sort_range.h"
 #include "broker/coordinator/group_coordinator.h"
 #include "broker/coordinator/transaction_coordinator.h"
 #include "checkers/invariants/partition_finding.h"
@@ -11,7 +12,7 @@ namespace {
 
 std::vector<std::string> sorted_state(const coordinator::StateMachine& machine) {
   std::vector<std::string> lines = machine.durable_state();
-  std::ranges::sort(lines);
+  sort_range(lines);
   return lines;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/sort_range.h"
 #include "broker/coordinator/group_coordinator.h"
 #include "broker/share/manager.h"
 #include "harness/systems/kafka/shares/share_load.h"
@@ -38,7 +39,7 @@ checkers::ShareAssignment share_assignment_of(const group::ShareGroup& group,
       if (topic == nullptr) continue;
       for (const auto& one : topic->partitions) subscribed.push_back({topic->id, one.partition});
     }
-    std::ranges::sort(subscribed);
+    sort_range(subscribed);
     seen.members[id] = {member.epoch, member.previous_epoch, std::move(subscribed), member.target,
                         member.assigned};
   }

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "base/sort_range.h"
 #include "broker/catalog/counters.h"
 #include "harness/systems/broker/monitors/logs/exemptions.h"
 #include "harness/systems/kafka/spec/topic_settings.h"
@@ -100,7 +101,7 @@ void CommitMonitor::look(RunningServers servers) {
   }
 
   const bool with_producers = ++looks_ % looks_per_producers == 0;
-  std::ranges::sort(due_, {}, &Watched::rank);
+  sort_range(due_, {}, &Watched::rank);
   for (Watched* const watched : due_) {
     if (!watched->has_changed && !with_producers) continue;
     const std::span<const RunningReplica> running = cluster_.running_replicas(servers, watched->id);
