@@ -2,6 +2,7 @@
 faultline_component(harness
   SUBFOLDERS . scenario faults run script steps
   COLD scenario/*.cc steps/*.cc script/*.cc run/control_run.cc run/property_commands.cc
+    faults/fault_reach.cc faults/operator_faults.cc faults/words.cc
   HOT scenario/document.cc scenario/fields.cc scenario/sampling.cc scenario/scenario.cc
     scenario/values.cc script/script.cc script/value.cc
   ALONE scenario/allowed_findings.cc

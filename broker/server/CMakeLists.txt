@@ -1,3 +1,3 @@
 faultline_component(server
-  COLD run_container.cc
+  COLD first_topics.cc run_container.cc sasl_listener.cc
   DEPS handlers group_handlers broker_monitor founding node client quorum_wire sasl web)

@@ -4,7 +4,7 @@ faultline_component(broker_system
   COLD system.cc monitors/logs/file_monitor.cc cluster/real_brokers.cc property/*.cc
     explain/loss_steps.cc explain/property_plot.cc explain/quorum_events.cc explain/report_panels.cc
     explain/server_log.cc explain/transaction_*.cc explain/violations.cc
-  WARM faults
+  WARM faults liveness
   ALONE built_in_scenarios.cc
   DEPS kafka campaign property quorum_monitors broker_disks log node server share capture html
     formats process real
