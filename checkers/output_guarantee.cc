@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 
 namespace faultline::checkers {
 namespace {

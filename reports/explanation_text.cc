@@ -1,5 +1,5 @@
 #include "reports/explanation_text.h"
-#include "base/stable_sort.h"
+#include "base/sort.h"
 
 #include <fmt/format.h>
 

@@ -6,7 +6,7 @@
 #include <array>
 #include <map>
 
-#include "base/stable_sort.h"
+#include "base/sort.h"
 
 namespace faultline::reports {
 namespace {

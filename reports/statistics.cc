@@ -6,7 +6,7 @@
 #include <array>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "reports/service_json.h"
 
 namespace faultline::reports {

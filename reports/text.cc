@@ -7,7 +7,7 @@
 
 #include "base/names/counted.h"
 #include "base/names/printable.h"
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "reports/finding.h"
 #include "reports/record_life.h"
 

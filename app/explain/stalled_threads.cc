@@ -9,7 +9,7 @@
 #include <set>
 
 #include "base/check.h"
-#include "base/stable_sort.h"
+#include "base/sort.h"
 
 namespace faultline::harness {
 namespace {

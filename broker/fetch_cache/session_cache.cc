@@ -4,7 +4,7 @@
 #include <tuple>
 
 #include "base/check.h"
-#include "base/sort_range.h"
+#include "base/sort.h"
 
 namespace faultline::fetch_cache {
 

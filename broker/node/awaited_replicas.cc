@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "broker/catalog/bugs.h"
 #include "broker/node/broker.h"
 

@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "broker/config/budgets.h"
 #include "broker/config/data_directories.h"
 #include "broker/config/effective_config.h"

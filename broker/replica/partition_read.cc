@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "broker/catalog/bugs.h"
 #include "broker/replica/partition.h"
 #include "broker/replica/replication/read_replica.h"

@@ -9,7 +9,7 @@
 #include <iterator>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "broker/replica/repair/repair.h"
 
 namespace faultline {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <map>
 
-#include "base/stable_sort.h"
+#include "base/sort.h"
 #include "checkers/clients/session_lines.h"
 #include "checkers/clients/share_lines.h"
 #include "checkers/formats/convert/to_log.h"

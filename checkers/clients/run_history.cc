@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "base/stable_sort.h"
+#include "base/sort.h"
 #include "checkers/clients/printed_log.h"
 #include "checkers/coordination/check.h"
 #include "checkers/coordination/rules.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "base/stable_sort.h"
+#include "base/sort.h"
 #include "checkers/coordination/client_rules.h"
 #include "checkers/coordination/rules.h"
 #include "checkers/coordination/watches.h"

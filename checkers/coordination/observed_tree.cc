@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/stable_sort.h"
+#include "base/sort.h"
 #include "checkers/coordination/rules.h"
 
 namespace faultline::coordination {

@@ -1,5 +1,5 @@
 #include "checkers/coordination/timeline.h"
-#include "base/stable_sort.h"
+#include "base/sort.h"
 
 #include <fmt/format.h>
 

@@ -5,7 +5,7 @@
 #include <set>
 #include <tuple>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "checkers/linearizability/stack_order.h"
 
 namespace faultline::linearizability {

@@ -14,7 +14,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "checkers/flat_index.h"
 #include "checkers/linearizability/text.h"
 

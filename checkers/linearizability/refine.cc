@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "checkers/linearizability/models.h"
 #include "checkers/linearizability/seen.h"
 

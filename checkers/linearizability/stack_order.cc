@@ -32,7 +32,7 @@
 #include <optional>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 
 namespace faultline::linearizability {
 namespace {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/sort_range.h"
+#include "base/sort.h"
 
 namespace faultline::checkers {
 

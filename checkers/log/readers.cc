@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "checkers/log/log_model.h"
 
 namespace faultline::checkers {

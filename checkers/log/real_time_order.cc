@@ -13,7 +13,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "checkers/log/log_rules.h"
 
 namespace faultline::checkers {

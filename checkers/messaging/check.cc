@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "checkers/messaging/object.h"
 
 namespace faultline::messaging {

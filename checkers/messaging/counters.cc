@@ -8,7 +8,7 @@
 #include <map>
 #include <optional>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "checkers/messaging/object.h"
 
 namespace faultline::messaging {

@@ -10,7 +10,7 @@
 #include <map>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "checkers/messaging/object.h"
 
 namespace faultline::messaging {

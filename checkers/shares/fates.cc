@@ -2,7 +2,7 @@
 // offset must not pass a record before that, and only the last two ends have a dead letter.
 #include <set>
 
-#include "base/stable_sort.h"
+#include "base/sort.h"
 #include "checkers/shares/queue_rules.h"
 
 namespace faultline::checkers::shares {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 
 namespace faultline::checkers::shares {
 

@@ -11,7 +11,7 @@
 #include <set>
 
 #include "base/names/printable.h"
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "cli/common/conclude.h"
 #include "cli/common/interruption.h"
 #include "cli/common/process_limits.h"

@@ -8,7 +8,7 @@
 
 #include "base/names/counted.h"
 #include "base/names/printable.h"
-#include "base/stable_sort.h"
+#include "base/sort.h"
 #include "checkers/finding_list.h"
 #include "cli/histories/check_fit.h"
 #include "cli/testing/consent.h"

@@ -11,7 +11,7 @@
 #include <set>
 
 #include "base/names/printable.h"
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "base/text.h"
 #include "broker/config/broker_config.h"
 #include "broker/config/data_directories.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "broker/config/broker_config.h"
 #include "broker/config/group_config.h"
 #include "broker/config/kafka_keys.h"

@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <optional>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "base/suggest.h"
 #include "cli/common/table.h"
 #include "cli/testing/consent.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "base/shell_quote.h"
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "base/text.h"
 #include "checkers/clients/history_file.h"
 #include "cli/histories/check_html.h"

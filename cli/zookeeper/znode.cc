@@ -11,7 +11,7 @@
 #include <nlohmann/json.hpp>
 #include <span>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "base/text.h"
 #include "cli/common/json_with_names.h"
 #include "cli/common/print_line.h"

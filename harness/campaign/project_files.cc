@@ -8,7 +8,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "base/text.h"
 #include "harness/campaign/files.h"
 

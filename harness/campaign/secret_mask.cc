@@ -7,7 +7,7 @@
 #include <set>
 #include <span>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "base/text.h"
 
 namespace faultline::harness {

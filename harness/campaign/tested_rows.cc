@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <string>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "harness/run/refused_calls.h"
 #include "reports/text.h"
 

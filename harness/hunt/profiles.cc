@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/system.h"
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <filesystem>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
 #include "harness/report/replay.h"

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 
 namespace faultline::harness {
 namespace {

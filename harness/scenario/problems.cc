@@ -4,7 +4,7 @@
 #include <tuple>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "base/suggest.h"
 
 namespace faultline::harness {

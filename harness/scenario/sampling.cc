@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "checkers/rules.h"
 #include "harness/faults/fault_reach.h"
 #include "harness/scenario/text_values.h"

@@ -4,7 +4,7 @@
 #include <numeric>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/steps/step_reader.h"
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/names/printable.h"
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "harness/scenario/toml_parser.h"
 #include "harness/steps/step_runner.h"
 

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "harness/faults/fault_reach.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/system.h"

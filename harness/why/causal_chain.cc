@@ -11,7 +11,7 @@
 #include <tuple>
 #include <utility>
 
-#include "base/stable_sort.h"
+#include "base/sort.h"
 #include "harness/faults/words.h"
 #include "harness/why/run_record.h"
 

@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "reports/html/markup.h"
 #include "reports/scene.h"
 

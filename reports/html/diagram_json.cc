@@ -11,7 +11,7 @@
 #include <set>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "reports/explanation_text.h"
 #include "reports/html/details/long_texts.h"
 #include "reports/html/markup.h"

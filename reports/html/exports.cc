@@ -8,7 +8,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "reports/explanation_text.h"
 #include "reports/html/report.h"
 #include "reports/json_text.h"

@@ -9,7 +9,7 @@
 #include <optional>
 #include <set>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "checkers/impact.h"
 #include "checkers/rules.h"
 #include "reports/html/markup.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "reports/html/markup.h"
 
 namespace faultline::reports {

@@ -7,7 +7,7 @@
 #include <map>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 
 namespace faultline::reports {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "reports/explanation_text.h"
 #include "reports/html/assets.h"
 #include "reports/html/details/trails_json.h"

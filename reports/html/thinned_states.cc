@@ -4,7 +4,7 @@
 #include <map>
 #include <numeric>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 
 namespace faultline::reports {
 namespace {

@@ -4,7 +4,7 @@
 #include <array>
 #include <map>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "reports/finding.h"
 #include "reports/scene.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/stable_sort.h"
+#include "base/sort.h"
 #include "sim/disk/names.h"
 
 namespace faultline::sim {

@@ -16,7 +16,7 @@
 #include <span>
 #include <sstream>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "base/text.h"
 
 namespace faultline::sim::process {

@@ -7,7 +7,7 @@
 #include <array>
 #include <set>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 
 namespace faultline::zookeeper {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <bit>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "zookeeper/protocol/path.h"
 
 namespace faultline::zookeeper {

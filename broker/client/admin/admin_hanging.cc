@@ -6,7 +6,7 @@
 #include <ranges>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "broker/client/admin/admin_error.h"
 #include "broker/client/admin/admin_transactions.h"
 #include "broker/client/admin/visibility.h"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/endian.h"
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "broker/client/producer/batch.h"
 
 namespace faultline::client {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "broker/client/consumer/assignors.h"
 #include "broker/client/consumer/membership.h"
 #include "broker/protocol/consumer_protocol.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "broker/client/producer/batch.h"
 #include "broker/client/producer/producer.h"
 

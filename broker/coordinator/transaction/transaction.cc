@@ -8,7 +8,7 @@
 #include <optional>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "broker/metadata/topic_name.h"
 #include "codec/tables.h"
 

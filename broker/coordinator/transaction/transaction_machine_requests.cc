@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "broker/catalog/bugs.h"
 #include "broker/catalog/counters.h"
 #include "broker/catalog/probes.h"

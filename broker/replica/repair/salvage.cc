@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 
 namespace faultline {
 namespace {

@@ -7,7 +7,7 @@
 #include <charconv>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "checkers/formats/convert/log_history_builder.h"
 #include "checkers/formats/operation_syntax.h"
 

@@ -6,7 +6,7 @@
 #include <limits>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "checkers/formats/convert/log_history_builder.h"
 #include "checkers/formats/write/write_value.h"
 

@@ -19,7 +19,7 @@
 #include <limits>
 #include <tuple>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "checkers/formats/read/form_parser.h"
 #include "checkers/formats/read/readers.h"
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "checkers/formats/utf8.h"
 #include "checkers/formats/value.h"
 #include "checkers/formats/write/write_value.h"

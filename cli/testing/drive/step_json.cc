@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 
 namespace faultline::cli {
 namespace {

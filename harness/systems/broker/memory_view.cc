@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "harness/systems/broker/faults/target_nodes.h"
 #include "harness/systems/broker/liveness/convergence.h"
 #include "harness/systems/broker/monitors/snapshot.h"

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "harness/systems/operations/operator.h"
 
 namespace faultline::harness::operations {

@@ -7,7 +7,7 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "base/sort_range.h"
+#include "base/sort.h"
 
 namespace faultline::raft {
 

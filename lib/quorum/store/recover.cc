@@ -10,7 +10,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "base/text.h"
 #include "quorum/catalog/bugs.h"
 #include "quorum/store/store.h"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/endian.h"
-#include "base/sort_range.h"
+#include "base/sort.h"
 
 namespace faultline::quorum::wire {
 namespace {

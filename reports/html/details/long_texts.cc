@@ -8,7 +8,7 @@
 #include <tuple>
 #include <vector>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "reports/html/diagram_json.h"
 #include "reports/json_text.h"
 

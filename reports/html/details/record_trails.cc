@@ -10,7 +10,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "base/stable_sort.h"
+#include "base/sort.h"
 
 namespace faultline::reports {
 namespace {

@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "sim/process/command.h"
 #include "sim/process/files/file_copy.h"
 #include "sim/process/files/paths.h"

@@ -6,7 +6,7 @@
 #include <map>
 #include <vector>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "broker/log/compaction/compactor.h"
 #include "broker/node/full_limits.h"
 #include "broker/replica/repair/repair.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <map>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "harness/systems/broker/assess/candidates.h"
 #include "harness/systems/broker/assess/model.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "checkers/service.h"
 #include "harness/run/run.h"
 #include "harness/scenario/text_values.h"

@@ -6,8 +6,7 @@
 #include <ranges>
 #include <tuple>
 
-#include "base/sort_range.h"
-#include "base/stable_sort.h"
+#include "base/sort.h"
 #include "harness/systems/kafka/subjects.h"
 #include "harness/systems/quorum/replica_state.h"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "base/stable_sort.h"
+#include "base/sort.h"
 #include "harness/faults/words.h"
 #include "harness/systems/broker/explain/partition_events.h"
 #include "reports/explanation_text.h"

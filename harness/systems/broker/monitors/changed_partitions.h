@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "harness/systems/broker/monitors/watched_cluster.h"
 
 namespace faultline::harness {

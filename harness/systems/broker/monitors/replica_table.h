@@ -15,7 +15,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "harness/systems/broker/monitors/changed_replicas.h"
 #include "harness/systems/broker/monitors/running_server.h"
 #include "harness/systems/broker/monitors/scope.h"

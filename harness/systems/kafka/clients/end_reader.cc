@@ -5,7 +5,7 @@
 #include <tuple>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "broker/client/cluster.h"
 #include "broker/client/consumer/fetched.h"
 #include "broker/client/offsets.h"

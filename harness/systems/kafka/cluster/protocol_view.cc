@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "broker/client/admin/admin.h"
 #include "broker/client/coordinator.h"
 #include "broker/metadata/features.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "checkers/service.h"
 
 namespace faultline::harness::verify {

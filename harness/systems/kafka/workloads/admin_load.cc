@@ -4,7 +4,7 @@
 #include <map>
 #include <tuple>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "broker/client/admin/admin.h"
 #include "broker/protocol/messages/elect_leaders.h"
 #include "harness/run/client_pause.h"

@@ -5,7 +5,7 @@
 #include <memory>
 #include <set>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "harness/systems/zookeeper/deployment.h"
 #include "harness/systems/zookeeper/step_kinds.h"
 #include "harness/systems/zookeeper/workloads/lock_recipe.h"

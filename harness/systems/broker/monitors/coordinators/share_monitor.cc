@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "broker/coordinator/group_coordinator.h"
 #include "broker/share/manager.h"
 #include "harness/systems/kafka/shares/share_load.h"

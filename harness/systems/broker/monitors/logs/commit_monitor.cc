@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "base/sort_range.h"
+#include "base/sort.h"
 #include "broker/catalog/counters.h"
 #include "harness/systems/broker/monitors/logs/exemptions.h"
 #include "harness/systems/kafka/spec/topic_settings.h"

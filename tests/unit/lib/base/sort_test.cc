@@ -1,5 +1,5 @@
 // Tests that sort_range() can stand for std::ranges::sort.
-#include "base/sort_range.h"
+#include "base/sort.h"
 
 #include <algorithm>
 #include <cstddef>
