@@ -47,16 +47,17 @@ ClockTrees::Clock ClockTrees::replace(Clock old, const Node& node) {
   return static_cast<Clock>(nodes_.size() - 1);
 }
 
-std::optional<std::uint32_t> ClockTrees::next_ahead(Clock clock, Clock other, std::uint32_t from,
-                                                    std::uint32_t shift) const {
+std::optional<ClockTrees::Ahead> ClockTrees::next_ahead(Clock clock, Clock other,
+                                                        std::uint32_t from,
+                                                        std::uint32_t shift) const {
   const Node& node = nodes_[clock];
   const Node& others = nodes_[other];
   for (std::uint32_t slot = (from >> shift) % fanout; slot < fanout; ++slot) {
     if (shift == 0) {
-      if (node[slot] > others[slot]) return from;
+      if (node[slot] > others[slot]) return Ahead{from, node[slot], others[slot]};
     } else if (node[slot] != others[slot] && node[slot] != zero) {
-      if (const auto entry = next_ahead(node[slot], others[slot], from, shift - fanout_bits))
-        return entry;
+      if (const auto ahead = next_ahead(node[slot], others[slot], from, shift - fanout_bits))
+        return ahead;
     }
     from = ((from >> shift) + 1) << shift;
   }

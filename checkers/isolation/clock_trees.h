@@ -20,6 +20,14 @@ class ClockTrees {
   static constexpr std::uint32_t fanout_bits = 4;
   static constexpr std::uint32_t fanout = 1U << fanout_bits;
 
+  /// An entry in which one clock is greater than another, and the positions of both.
+  struct Ahead {
+    std::uint32_t entry = 0;
+    std::uint32_t position = 0;
+    std::uint32_t other_position = 0;
+    bool operator==(const Ahead&) const = default;
+  };
+
   /// Forgets all clocks. Later ones have `width` entries.
   void reset(std::uint32_t width);
   std::size_t node_count() const { return nodes_.size(); }
@@ -41,7 +49,7 @@ class ClockTrees {
   }
   /// Returns the first entry, not before `from`, in which `clock` is greater than `other`.
   /// Requires: `from` is less than the width.
-  std::optional<std::uint32_t> next_ahead(Clock clock, Clock other, std::uint32_t from) const {
+  std::optional<Ahead> next_ahead(Clock clock, Clock other, std::uint32_t from) const {
     return next_ahead(clock, other, from, root_shift_);
   }
 
@@ -53,8 +61,8 @@ class ClockTrees {
   // An entry's slot in a node is given by its bits from `shift` on, which is 0 for a leaf.
   Clock merge(Clock clock, Clock other, std::uint32_t shift);
   Clock raise(Clock clock, std::uint32_t entry, std::uint32_t position, std::uint32_t shift);
-  std::optional<std::uint32_t> next_ahead(Clock clock, Clock other, std::uint32_t from,
-                                          std::uint32_t shift) const;
+  std::optional<Ahead> next_ahead(Clock clock, Clock other, std::uint32_t from,
+                                  std::uint32_t shift) const;
   Clock replace(Clock old, const Node& node);
 
   std::vector<Node> nodes_;

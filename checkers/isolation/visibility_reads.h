@@ -321,20 +321,21 @@ void VisibilityReads::infer_from_clocks(std::uint32_t first_entry, std::uint32_t
       const auto last = std::lower_bound(it, chain_writes_.end(),
                                          SessionWrite{read.key, first_entry + width, 0, 0});
       while (it != last) {
-        const std::uint32_t entry = it->session;
-        const auto ahead = clocks_.next_ahead(clock, implied, entry - first_entry);
+        const auto ahead = clocks_.next_ahead(clock, implied, it->session - first_entry);
         if (!ahead) break;
-        if (first_entry + *ahead != entry) {
-          it = std::lower_bound(it, last, SessionWrite{read.key, first_entry + *ahead, 0, 0});
-          continue;
+        const std::uint32_t entry = first_entry + ahead->entry;
+        if (it->session != entry) {
+          it = std::partition_point(
+              it, last, [&](const SessionWrite& write) { return write.session < entry; });
+          if (it == last || it->session != entry) continue;
         }
 
         const auto next = chain_writes_.begin() +
                           entry_ends_[static_cast<std::size_t>(it - chain_writes_.begin())];
-        const std::uint32_t seen = clocks_.position(clock, *ahead);
+        const std::uint32_t seen = ahead->position;
         const auto end = std::partition_point(
             it, next, [&](const SessionWrite& write) { return write.position <= seen; });
-        if (end != it && std::prev(end)->position > clocks_.position(implied, *ahead)) {
+        if (end != it && std::prev(end)->position > ahead->other_position) {
           const std::uint32_t writer = std::prev(end)->transaction;
           if (writer != read.writer && chains_.rank[t] <= chains_.expiry[writer])
             visit(ForcedOrder{writer, read.writer, t, read.key});

@@ -44,9 +44,10 @@ TEST_CASE("clock trees: they equal plain vectors, and a frozen clock never chang
     std::size_t differences = 0;
     for (const TreeAndVector& clock : clocks) {
       const TreeAndVector& other = clocks[random.below(clocks.size())];
-      std::optional<std::uint32_t> ahead;
+      std::optional<ClockTrees::Ahead> ahead;
       for (std::uint32_t entry = width; entry-- > 0;) {
-        if (clock.positions[entry] > other.positions[entry]) ahead = entry;
+        if (clock.positions[entry] > other.positions[entry])
+          ahead = {entry, clock.positions[entry], other.positions[entry]};
         if (trees.position(clock.tree, entry) != clock.positions[entry] ||
             trees.next_ahead(clock.tree, other.tree, entry) != ahead)
           ++differences;
