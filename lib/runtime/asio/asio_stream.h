@@ -25,6 +25,7 @@
 #include <memory>
 #include <utility>
 
+#include "runtime/asio/asio_endings.h"
 #include "runtime/asio/asio_operation.h"
 #include "runtime/asio/direct_socket.h"
 #include "runtime/asio/file_lane.h"
@@ -80,6 +81,8 @@ class AsioStream final : public Stream, private TransferThreads {
       socket_.async_receive(boost::asio::buffer(buffer.data(), buffer.size()),
                             operation.callback());
       const Wake why = wait(operation, deadline);
+      if (operation.error() && !operation.aborted())
+        boost::asio::use_service<Endings>(socket_.get_executor().context()).wait_for_turn(deadline);
       if (closed_) return Error(Errc::closed);
       if (operation.error() == boost::asio::error::eof) return end_of_stream();
       if (!operation.error()) return note_read(operation.bytes(), buffer.size());
