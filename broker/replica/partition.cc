@@ -199,7 +199,12 @@ void Partition::take(const replication::LeaderEffects& effects) {
   }
   // After the ISR shrinks, this disk may hold the only copy of newly committed records.
   if (effects.isr_changed && host_.extents != nullptr) host_.extents->sync_soon();
-  if (effects.watermark_moved || effects.isr_changed) wake_all();
+  if (effects.watermark_moved) {
+    wake_all();
+  } else if (effects.isr_changed) {
+    progress_.notify_all();
+    watchers_.wake(Reader::consumer);
+  }
   if (effects.propose) host_.propose(*this, *effects.propose);
 }
 
@@ -214,6 +219,12 @@ void Partition::wake_all() {
   progress_.notify_all();
   watchers_.wake(Reader::consumer);
   watchers_.wake(Reader::follower);
+}
+
+// A broker's restart changes the ISRs of thousands of partitions several times. If each change woke
+// the other followers too, their fetches for producers would have to read all those partitions.
+void Partition::end_outdated_rests() {
+  watchers_.wake_followers_unless([this](BrokerId id) { return leading()->may_rest(id); });
 }
 
 // --- trimming and settings ---

@@ -457,6 +457,8 @@ class Partition final : public std::enable_shared_from_this<Partition> {
   void take(const replication::LeaderEffects& effects);
   void ask_for_tick();
   void wake_all();
+  /// Call this when the leader's rules have heard from the controller.
+  void end_outdated_rests();
 
   // partition_produce.cc
   bool has_capacity_for_producer() const { return !full_producer_limit(); }

@@ -92,13 +92,12 @@ Result<> Partition::begin_following(const replication::PartitionState& state) {
 void Partition::learn(const replication::PartitionState& state, std::int32_t min_insync_replicas) {
   if (auto* role = std::get_if<LeaderRole>(&role_.edit())) {
     if (role->rules.leader_epoch() != state.leader_epoch) return;
-    // The leader may forget a follower's position, and the follower must then fetch again.
-    watchers_.wake(Reader::follower);
     const std::int32_t known = role->rules.isr().committed().partition_epoch;
     take(role->rules.learned(state, min_insync_replicas, host_.env.clock.now()));
     role->rules.check_invariants();
     // The controller's responses to this leader may be newer than the metadata.
     ENSURE(role->rules.isr().committed().partition_epoch >= known);
+    end_outdated_rests();
     progress_.notify_all();  // Requests must stop waiting for a broker that is gone.
   } else if (std::holds_alternative<FollowerRole>(*role_)) {
     const bool before = std::exchange(in_sync_, replication::contains(state.isr, host_.self));
@@ -138,6 +137,7 @@ void Partition::on_isr_response(std::int32_t leader_epoch,
   if (role == nullptr || role->rules.leader_epoch() != leader_epoch) return;
   take(role->rules.on_response(response, host_.env.clock.now()));
   role->rules.check_invariants();
+  end_outdated_rests();
 }
 
 void Partition::retire() {

@@ -410,6 +410,7 @@ Result<> Replicas::step(const TopicIdPartition& id, Slot& slot) {
   }
 
   TRY(follows ? partition->begin_following(target.state) : partition->begin_leading(target.state));
+  if (follows) fetcher_of(target.state.leader).note_new_role(id, slot.is_in_use);
   // A new registration ends all roles, and may have happened while this step was waiting for the
   // disk.
   if (!is_registered()) partition->end_role();

@@ -20,6 +20,11 @@ constexpr std::int32_t least_bytes_max = 64 << 10;
 // A late response halves the size limit. A timely response raises the limit by 1 / `growth`.
 constexpr std::int32_t growth = 16;
 
+// A request names 100 newcomers, or so many that 16 requests could name all partitions. The leader
+// must hear of each well within the lag time, also on a slow network.
+constexpr std::size_t newcomers_per_request = 100;
+constexpr std::size_t requests_for_newcomers_max = 16;
+
 }  // namespace
 
 ReplicaFetcher::ReplicaFetcher(Env& env, const Peers& peers, const FetcherConfig& config,
@@ -34,8 +39,10 @@ ReplicaFetcher::ReplicaFetcher(Env& env, const Peers& peers, const FetcherConfig
 void ReplicaFetcher::add(Partition& partition) {
   // Overwrite any existing entry, because the partition may have been deleted and recreated during
   // a fetch.
-  if (active_.insert_or_assign(partition.id(), partition.shared_from_this()).second)
+  if (active_.insert_or_assign(partition.id(), partition.shared_from_this()).second) {
     at_rest_.erase(partition.id());
+    queued_.erase(partition.id());
+  }
   news_.set();
 
   // After a failover, producers wait until this partition is fetched. So the partition must not
@@ -48,6 +55,11 @@ void ReplicaFetcher::add(Partition& partition) {
     return;
   waiting_ = false;
   if (peers_.interrupt_fetch) peers_.interrupt_fetch(leader_);
+}
+
+void ReplicaFetcher::note_new_role(const TopicIdPartition& id, bool is_in_use) {
+  newcomers_.erase(id);
+  if (!is_in_use && active_.contains(id)) newcomers_.insert(id);
 }
 
 void ReplicaFetcher::look_at(const Partition& partition) {
@@ -147,8 +159,10 @@ ReplicaFetcher::Round ReplicaFetcher::gather() {
   Round round;
   std::erase_if(active_, [&](const auto& entry) {
     const bool has_left = entry.second->leader() != leader_;
-    if (has_left) forget(round, entry.first);
-    return has_left;
+    if (!has_left) return false;
+    forget(round, entry.first);
+    newcomers_.erase(entry.first);
+    return true;
   });
 
   round.request.replica_state = {config_.self, broker_epoch_};
@@ -165,6 +179,14 @@ ReplicaFetcher::Round ReplicaFetcher::gather() {
     round.request.unwritable.push_back({id.topic_id, id.partition, leader_epoch});
 
   const Time now = env_.clock.now();
+  const std::vector<TopicIdPartition> queued = queue_newcomers(now);
+  admit_newcomers(now);
+  // A request must not both name and forget a partition.
+  for (const TopicIdPartition& id : queued) {
+    if (queued_.contains(id)) forget(round, id);
+  }
+  if (!turns_.empty()) round.next_due = turns_.begin()->first;
+
   const auto add_range = [&](auto from, auto to, bool in_sync) {
     for (; from != to; ++from) {
       if (from->second->in_sync() == in_sync) add_to(round, from->first, from->second, now);
@@ -176,6 +198,31 @@ ReplicaFetcher::Round ReplicaFetcher::gather() {
     add_range(active_.begin(), first, in_sync);
   }
   return round;
+}
+
+/// Moves the active newcomers to the end of the queue, and returns them. They have just been added,
+/// or the last request has failed for them.
+std::vector<TopicIdPartition> ReplicaFetcher::queue_newcomers(Time now) {
+  std::vector<TopicIdPartition> moved;
+  if (newcomers_.empty()) return moved;
+  for (const auto& [id, partition] : active_) {
+    const Time due = partition->fetch_due(leader_);
+    if (due == no_deadline || !newcomers_.contains(id)) continue;
+    turns_.emplace(std::max(due, now), id);
+    moved.push_back(id);
+  }
+  for (const TopicIdPartition& id : moved) queued_.insert(active_.extract(id));
+  return moved;
+}
+
+void ReplicaFetcher::admit_newcomers(Time now) {
+  const std::size_t partitions = active_.size() + at_rest_.size() + queued_.size();
+  std::size_t room = std::max(newcomers_per_request, partitions / requests_for_newcomers_max + 1);
+  while (room > 0 && !turns_.empty() && turns_.begin()->first <= now) {
+    if (active_.insert(queued_.extract(turns_.begin()->second)).inserted) --room;
+    turns_.erase(turns_.begin());
+  }
+  ENSURE(queued_.size() <= turns_.size());
 }
 
 /// Removes the partition from the leader's fetch session.
@@ -230,6 +277,7 @@ void ReplicaFetcher::take_in(Round& round, const protocol::FetchResponse& respon
       Partition& partition = *asked->second.partition;
       round.named.erase(id);
       look_at(partition);
+      if (result.error_code == ErrorCode::none) newcomers_.erase(id);
 
       if (result.error_code == ErrorCode::none &&
           result.diverging_epoch == decltype(result.diverging_epoch){}) {
@@ -273,6 +321,7 @@ void ReplicaFetcher::take_in_omitted(const TopicIdPartition& id) {
   Partition& partition = *asked.partition;
   const auto bounds = bounds_.find(id);
   if (bounds == bounds_.end()) return partition.fetch_failed(asked.position);
+  newcomers_.erase(id);
 
   protocol::FetchResponse::Topic::Partition repeated;
   repeated.high_watermark = bounds->second.high_watermark;

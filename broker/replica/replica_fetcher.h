@@ -13,6 +13,10 @@
 // partition is still at its last position, so every changed partition must be listed again or
 // removed from the session. Any failure starts a new session.
 //
+// After a failover, thousands of idle partitions get a new leader, and a request that named them
+// all would keep the producers of the others waiting. So such *newcomers* queue until the leader
+// has served them once, and each request takes only a part of the queue.
+//
 // Responses have a limited size. In-sync partitions come first, since producers wait for them.
 // Within each class, partitions that got nothing last time come first. On a slow network the
 // fetcher asks for smaller responses, until they arrive in time.
@@ -51,6 +55,8 @@ class ReplicaFetcher {
 
   /// Adds a partition that now follows this leader, or that may be fetched again. Does not suspend.
   void add(Partition& partition);
+  /// Call this when an added partition has begun to follow. One that is not in use is a newcomer.
+  void note_new_role(const TopicIdPartition& id, bool is_in_use);
   /// Call this when the partition's fetch state may have changed. The next request lists the
   /// partition or removes it from the session.
   void look_at(const Partition& partition);
@@ -82,6 +88,8 @@ class ReplicaFetcher {
   };
 
   Round gather();
+  std::vector<TopicIdPartition> queue_newcomers(Time now);
+  void admit_newcomers(Time now);
   void ask_for_less();
   void ask_for_more();
   void add_to(Round& round, const TopicIdPartition& id, const std::shared_ptr<Partition>& partition,
@@ -102,9 +110,14 @@ class ReplicaFetcher {
   CatchUpThrottle& throttle_;
   // These members change, and exist only in memory.
   metadata::BrokerEpoch broker_epoch_ = metadata::no_broker_epoch;
-  // Each partition is in one of these two maps. The next request considers only active partitions.
+  // Each partition is in one of these three maps. The next request considers only active ones.
   std::map<TopicIdPartition, std::shared_ptr<Partition>> active_;
   std::map<TopicIdPartition, std::shared_ptr<Partition>> at_rest_;
+  std::map<TopicIdPartition, std::shared_ptr<Partition>> queued_;
+  /// The order of the queue, by the time from which a partition may be fetched. An entry whose
+  /// partition has left the queue is skipped.
+  std::multimap<Time, TopicIdPartition> turns_;
+  std::set<TopicIdPartition> newcomers_;  // These are active or queued.
   /// A request with the opening epoch closes the session with this id.
   std::int32_t session_id_ = fetch_cache::no_session;
   /// The session epoch of the next request.

@@ -38,6 +38,13 @@ void Watchers::wake(Reader reader) {
   while (!alarms.empty()) ring(*alarms.back());
 }
 
+void Watchers::wake_followers_unless(const std::function<bool(replication::BrokerId)>& may_rest) {
+  for (Event* event : followers_) event->set();
+  for (std::size_t i = follower_alarms_.size(); i-- > 0;) {
+    if (!may_rest(follower_alarms_[i]->follower_)) ring(*follower_alarms_[i]);
+  }
+}
+
 void Watchers::ring_for(replication::BrokerId follower) {
   for (std::size_t i = follower_alarms_.size(); i-- > 0;) {
     if (follower_alarms_[i]->follower_ == follower) ring(*follower_alarms_[i]);

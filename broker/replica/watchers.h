@@ -65,6 +65,8 @@ class Watchers {
   }
   /// Sets the events and rings the alarms of consumers, or of followers.
   void wake(Reader reader);
+  /// Like wake(Reader::follower), but leaves the alarms of the followers that `may_rest` accepts.
+  void wake_followers_unless(const std::function<bool(replication::BrokerId)>& may_rest);
   /// Rings the alarms of one follower.
   void ring_for(replication::BrokerId follower);
 

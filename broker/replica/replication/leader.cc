@@ -51,9 +51,17 @@ LeaderEffects Leader::fetched(const FollowerFetch& fetch, ReadOutcome read, cons
 }
 
 bool Leader::is_at_rest(const FollowerFetch& fetch) const {
-  if (!knows(fetch) || !contains(isr_.committed().isr, fetch.replica)) return false;
-  return followers_.at(fetch.replica).is_repeated_by(fetch) && fetch.fetch_offset == log_.end &&
-         high_watermark_ == log_.end;
+  return knows(fetch) && followers_.at(fetch.replica).is_repeated_by(fetch) &&
+         may_rest(fetch.replica);
+}
+
+bool Leader::may_rest(BrokerId id) const {
+  const auto follower = followers_.find(id);
+  if (follower == followers_.end()) return false;
+  const bool fetch_would_propose =
+      !contains(isr_.committed().isr, id) && isr_.may_propose() && may_join(id, follower->second);
+  return follower->second.log_end() == log_.end && high_watermark_ == log_.end &&
+         !fetch_would_propose;
 }
 
 void Leader::rested_until(const FollowerFetch& fetch, Time at) {

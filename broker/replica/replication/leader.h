@@ -76,9 +76,12 @@ class Leader {
   LeaderEffects fetched(const FollowerFetch& fetch, ReadOutcome read, const LeaderLog& log,
                         Time now);
   /// Returns whether serving this fetch again would change only the time at which the follower was
-  /// caught up. That holds if the follower is in sync and has the whole log, and the whole log is
-  /// committed. A fetch session does not read such a partition (KIP-227).
+  /// caught up. A fetch session does not read such a partition (KIP-227).
   bool is_at_rest(const FollowerFetch& fetch) const;
+  /// Returns whether the follower's last fetch is at rest. That holds if the follower has the whole
+  /// log, the whole log is committed, and the follower is in the ISR or cannot be proposed for it
+  /// now. learned() and on_response() may end the rest although the log stays the same.
+  bool may_rest(BrokerId follower) const;
   /// Records that the follower kept repeating `fetch` until time `at`, while is_at_rest(fetch) was
   /// true. Call this before reporting that the log end has moved. Otherwise a follower of an idle
   /// partition would seem to lag at the first write.

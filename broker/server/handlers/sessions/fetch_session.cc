@@ -1,7 +1,7 @@
-// A follower that may join the ISR, or whose neighbour lags, stays active, because its fetches make
-// the leader propose changes. Another fetch of the same follower also rings the alarm, which covers
-// a delayed request with an old position. The alarm rings before the leader's rules learn of a
-// write, so a live follower does not seem to lag after an idle hour.
+// A follower that can be proposed for the ISR, or whose neighbour lags, stays active, because its
+// fetches make the leader propose changes. Another fetch of the same follower also rings the alarm,
+// which covers a delayed request with an old position. The alarm rings before the leader's rules
+// learn of a write, so a live follower does not seem to lag after an idle hour.
 #include "broker/server/handlers/sessions/fetch_session.h"
 
 #include <utility>

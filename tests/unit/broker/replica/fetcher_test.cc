@@ -1,4 +1,7 @@
 // Tests the requests that a follower sends. The test acts as the leader.
+#include <deque>
+#include <set>
+
 #include "broker/replica/replica_fetcher.h"
 #include "lone_partition.h"
 
@@ -103,6 +106,41 @@ TEST_CASE(
     CHECK(requests[5].session_id == 7);
     CHECK(requests[5].session_epoch == 0);
     CHECK(requests[5].topics.at(0).partitions.size() == 1);
+  });
+}
+
+TEST_CASE(
+    "fetcher: partitions that are not in use join a hundred at a time, and those that the leader "
+    "refuses keep no others out") {
+  on_a_node([](sim::World&, sim::NodeId, Env& env) {
+    constexpr std::int32_t refused_below = 150;
+    constexpr std::int32_t in_use = 250;
+    std::deque<LonePartition> partitions;
+    std::set<std::int32_t> served;
+    std::size_t requests = 0;
+    FetcherRun fetching(env, [&](const FetchRequest& request) -> Result<FetchResponse> {
+      TRY(sleep_until(after(env.clock.now(), 300ms)));
+      FetchResponse response = one_record_where(request, [](std::int32_t) { return false; });
+      std::size_t newcomers = 0;
+      for (auto& reply : response.responses.at(0).partitions) {
+        const std::int32_t index = reply.partition_index;
+        if (index != in_use && !served.contains(index)) ++newcomers;
+        if (index < refused_below) reply.error_code = ErrorCode::not_leader_or_follower;
+        if (index >= refused_below) served.insert(index);
+      }
+      CHECK(newcomers <= 100);
+      CHECK(served.contains(in_use));
+      if (++requests <= 2) CHECK(request.max_wait_ms == 0);
+      return response;
+    });
+    for (std::int32_t index = 0; index <= in_use; ++index) {
+      Partition& partition = *partitions.emplace_back(env, TopicConfig(), index).partition;
+      fetching.fetcher.add(partition);
+      fetching.fetcher.note_new_role(partition.id(), index == in_use);
+    }
+    fetching.run({}, 1s);
+    CHECK(served.size() == in_use + 1 - refused_below);
+    for (LonePartition& lone : partitions) lone.partition->retire();
   });
 }
 

@@ -287,3 +287,37 @@ TEST_CASE("partition: a search by time is refused until a new leader knows what 
     lone.partition->retire();
   });
 }
+
+TEST_CASE("role: a follower outside the ISR rests until the leader needs its fetch") {
+  on_a_node([](sim::World&, sim::NodeId, Env& env) {
+    constexpr BrokerId other = 1;
+    LonePartition lone(env, {});
+    Partition& partition = *lone.partition;
+    lone.host.brokers = {{other, {11, false, false}}, {self, {12, false, false}}};
+    const replication::PartitionState state{
+        .leader = self, .leader_epoch = epoch + 1, .replicas = {other, self}, .isr = {self}};
+    partition.end_role();
+    REQUIRE(partition.begin_leading(state).has_value());
+
+    const ReplicaFetch fetch{.follower = {other, 11, 0, 0}, .leader_epoch = state.leader_epoch};
+    REQUIRE(partition.read_for_replica(fetch).error_code == ErrorCode::none);
+    REQUIRE(partition.is_at_rest(fetch.follower));
+    Watchers::Alarm alarm([] {});
+    alarm.set(partition.watchers(), other);
+    partition.learn(state, 1);
+    REQUIRE(alarm.is_set());
+
+    SECTION("the controller refuses the follower") {
+      replication::IsrResponse response;
+      response.number = partition.leading()->isr().in_flight().value();
+      response.kind = replication::IsrResponse::Kind::ineligible_replica;
+      partition.on_isr_response(state.leader_epoch, response);
+    }
+    SECTION("the follower's broker has restarted") {
+      ++lone.host.brokers.at(other).epoch;
+      partition.learn(state, 1);
+    }
+    CHECK_FALSE(alarm.is_set());
+    partition.retire();
+  });
+}

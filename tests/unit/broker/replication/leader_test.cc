@@ -178,7 +178,7 @@ TEST_CASE("watermark: it waits for replicas whose addition or removal is only pr
   CHECK(f.leader.high_watermark() == 9);
 }
 
-TEST_CASE("rest: only an in-sync follower that repeats its fetch at the committed end is at rest") {
+TEST_CASE("rest: only a follower that repeats its fetch at the committed end is at rest") {
   Fixture f(2, {1, 2});
   CHECK_FALSE(f.leader.is_at_rest({2, 12, 5, 0}));  // it has not fetched yet
   f.fetch(2, 5);
@@ -186,7 +186,10 @@ TEST_CASE("rest: only an in-sync follower that repeats its fetch at the committe
   CHECK_FALSE(f.leader.is_at_rest({2, 12, 5, 1}));
   CHECK_FALSE(f.leader.is_at_rest({2, 13, 5, 0}));
   f.fetch(3, 5);
+  CHECK(f.leader.is_at_rest({3, 13, 5, 0}));  // The controller has yet to respond.
+  f.respond(IsrResponse::Kind::ineligible_replica);
   CHECK_FALSE(f.leader.is_at_rest({3, 13, 5, 0}));  // Its fetches must trigger new proposals.
+  f.fetch(3, 5);
   f.log = {0, 9, 9};
   f.fetch(2, 9);
   // The leader needs broker 2's fetches to notice that broker 3 lags.
@@ -195,6 +198,44 @@ TEST_CASE("rest: only an in-sync follower that repeats its fetch at the committe
   CHECK(f.leader.is_at_rest({2, 12, 9, 0}));
   f.fetch(2, 5);  // An older fetch arrives late.
   CHECK_FALSE(f.leader.is_at_rest({2, 12, 9, 0}));
+}
+
+TEST_CASE("rest: repeating the fetch of a follower that may rest would change nothing for it") {
+  int rests_outside_isr = 0;
+  for (std::uint64_t seed = 0; seed < 200; ++seed) {
+    CAPTURE(seed);
+    RandomStream random = RandomSource(seed).stream("inputs");
+    Fixture f;
+    for (std::int32_t step = 0; step < 100; ++step) {
+      const auto follower = static_cast<BrokerId>(random.between(2, 3));
+      const BrokerIds isr = random.chance({2, 3}) ? BrokerIds{1, follower} : BrokerIds{1, 2, 3};
+      f.now += random.between(Duration(0), lag / 2);
+      switch (random.below(8)) {
+        case 0: f.log.durable_end = ++f.log.end; break;
+        case 1: f.respond(static_cast<IsrResponse::Kind>(random.below(4)), 21 + step, isr); break;
+        case 2: f.learn({1, 7, 21 + step, {1, 2, 3}, isr}); break;
+        case 3:
+          f.brokers[follower].fenced = !f.brokers[follower].fenced;
+          f.learn(f.leader.isr().committed());
+          break;
+        default: f.fetch(follower, f.log.end);
+      }
+      f.leader.log_moved(f.log, f.now);
+
+      for (const BrokerId id : {2, 3}) {
+        if (!f.leader.may_rest(id)) continue;
+        const FollowerFetch same{id, 10 + id, f.log.end, 0};
+        REQUIRE(f.leader.is_at_rest(same));
+        const LeaderEffects effects =
+            Leader(f.leader).fetched(same, ReadOutcome::done, f.log, f.now + 10 * lag);
+        REQUIRE_FALSE(effects.watermark_moved);
+        if (contains(f.leader.isr().committed().isr, id)) continue;
+        ++rests_outside_isr;
+        REQUIRE_FALSE(contains(members(effects.propose), id));
+      }
+    }
+  }
+  CHECK(rests_outside_isr > 1000);
 }
 
 TEST_CASE("rest: a leader that needs no ticks would do nothing at any later tick") {

@@ -317,6 +317,21 @@ TEST_CASE(
   REQUIRE(resting.rules().isr().committed().partition_epoch == partition_epoch);
 }
 
+TEST_CASE("fetch session: one follower's restart causes no read for another that is at rest") {
+  RestingCluster resting;
+  const std::int32_t stays = other_than(resting.leader_id);
+  const std::int32_t restarts = 1 + 2 + 3 - resting.leader_id - stays;
+  const auto caught_up_at = [&] { return resting.rules().followers().at(stays).caught_up_at(); };
+  const auto isr_size = [&] { return resting.rules().isr().committed().isr.size(); };
+  const std::optional<Time> before = caught_up_at();
+
+  REQUIRE(resting.cluster.stop(restarts).has_value());
+  REQUIRE(isr_size() == 2);
+  resting.cluster.start(restarts);
+  resting.cluster.run_until([&] { return isr_size() == 3; }, 1s);
+  REQUIRE(caught_up_at() == before);
+}
+
 TEST_CASE("fetch session: a follower's session corrects a stale position set by a delayed fetch") {
   RestingCluster resting;
   const std::int32_t follower = other_than(resting.leader_id);
