@@ -741,3 +741,18 @@ def test_the_compaction_of_a_topic_that_a_client_has_made_is_no_change_of_a_batc
         ]"""
     )
     assert first_line(run(text, "--seeds=100", duration="3701ms")).startswith("valid")
+
+
+def test_a_fault_between_two_steps_of_a_login_is_no_wrong_response(run):
+    text = """cluster = { brokers = 2, secure = true }
+        network.latency = "10ms"
+        checks.tolerate = ["vacuous"]
+        fault = [{ at = "1s", kind = "kill", node = "broker-1", restart_after = "16ms" }]
+        [[admin]]
+        name = "visitor"
+        count = 4
+        every = "1ms"
+        actions = ["play_script"]
+        scripts = ["tokens"]
+        """
+    assert first_line(run(text, "--seeds=5", duration="3s")).startswith("valid")

@@ -107,6 +107,8 @@ class Player {
       volatile_since_ =
           step.verb == "volatile" ? std::optional(TRY(await_stability())) : std::nullopt;
     } else if (step.verb == "connect") {
+      // A login's progress lives in its connection, which call() drops after a disturbance.
+      volatile_since_ = TRY(await_stability());
       connections_.clear();
       sender_ = Sender::unauthenticated;
     } else if (step.verb == "needs" || step.verb == "with") {
@@ -435,7 +437,7 @@ class Player {
   // These members change, and exist only in memory.
   script::Test script_;
   std::uint64_t disturbances_ = 0;  // The disturbance count when the connections were opened.
-  // This is set while the test relies on state that a coordinator has only in memory.
+  // This is set while the test relies on state that a broker has only in memory.
   std::optional<Stability> volatile_since_;
   std::optional<Step> difference_;  // The `differs` of the next request.
   bool has_differed_ = false;       // Whether the last such request got Kafka's response.
