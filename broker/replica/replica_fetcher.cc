@@ -20,10 +20,12 @@ constexpr std::int32_t least_bytes_max = 64 << 10;
 // A late response halves the size limit. A timely response raises the limit by 1 / `growth`.
 constexpr std::int32_t growth = 16;
 
-// A request names 100 newcomers, or so many that 16 requests could name all partitions. The leader
-// must hear of each well within the lag time, also on a slow network.
+// A request names 100 newcomers, or so many that 16 requests could name all partitions.
 constexpr std::size_t newcomers_per_request = 100;
 constexpr std::size_t requests_for_newcomers_max = 16;
+// It also names all that have waited this long. The leader must hear of each well within the lag
+// time, and a request can take seconds on a slow network.
+constexpr Duration newcomer_wait_max = 1s;
 
 }  // namespace
 
@@ -218,8 +220,8 @@ std::vector<TopicIdPartition> ReplicaFetcher::queue_newcomers(Time now) {
 void ReplicaFetcher::admit_newcomers(Time now) {
   const std::size_t partitions = active_.size() + at_rest_.size() + queued_.size();
   std::size_t room = std::max(newcomers_per_request, partitions / requests_for_newcomers_max + 1);
-  while (room > 0 && !turns_.empty() && turns_.begin()->first <= now) {
-    if (active_.insert(queued_.extract(turns_.begin()->second)).inserted) --room;
+  while (!turns_.empty() && now - turns_.begin()->first >= (room > 0 ? 0s : newcomer_wait_max)) {
+    if (active_.insert(queued_.extract(turns_.begin()->second)).inserted && room > 0) --room;
     turns_.erase(turns_.begin());
   }
   ENSURE(queued_.size() <= turns_.size());

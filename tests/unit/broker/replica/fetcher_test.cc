@@ -144,6 +144,27 @@ TEST_CASE(
   });
 }
 
+TEST_CASE("fetcher: on a slow network, the second request names all partitions that still wait") {
+  on_a_node([](sim::World&, sim::NodeId, Env& env) {
+    std::deque<LonePartition> partitions;
+    std::vector<std::size_t> named;
+    FetcherRun fetching(env, [&](const FetchRequest& request) -> Result<FetchResponse> {
+      named.push_back(request.topics.at(0).partitions.size());
+      TRY(sleep_until(after(env.clock.now(), 3s)));
+      return one_record_where(request, [](std::int32_t) { return false; });
+    });
+    for (std::int32_t index = 0; index < 450; ++index) {
+      Partition& partition = *partitions.emplace_back(env, TopicConfig(), index).partition;
+      fetching.fetcher.add(partition);
+      fetching.fetcher.note_new_role(partition.id(), false);
+    }
+    fetching.run({}, 4s);
+    CHECK(named.at(0) == 100);
+    CHECK(named.at(1) >= 350);
+    for (LonePartition& lone : partitions) lone.partition->retire();
+  });
+}
+
 TEST_CASE(
     "fetcher: on a slow network, the size limit shrinks until a response is timely, and then grows "
     "again") {
