@@ -210,6 +210,23 @@ TEST_CASE("transactions: a later batch does not overtake a first batch that must
   });
 }
 
+// In an empty log, the broker defers a gap even if it has recorded no refusal. Here the log has a
+// record, so the order depends on the recorded refusal alone (KAFKA-14920).
+TEST_CASE("transactions: a refused first batch is not overtaken in a partition that has records") {
+  on_one_broker([](Transactor& producer) {
+    REQUIRE(produce(producer.client, "t", 0, batch_of({"other"})).error_code == ErrorCode::none);
+    // The first batch arrives while the coordinator is still ending the previous transaction.
+    REQUIRE(producer.add({1}).at(0) == ErrorCode::none);
+    REQUIRE(producer.end(false, 4) == ErrorCode::none);
+    REQUIRE(producer.write(0, 11) == ErrorCode::not_enough_replicas);
+
+    REQUIRE(producer.add({0}).at(0) == ErrorCode::none);
+    CHECK(producer.write(1, 11) == ErrorCode::not_enough_replicas);
+    CHECK(only(producer.client.call(producer.request(0), 11)).base_offset == 1);
+    CHECK(only(producer.client.call(producer.request(1), 11)).base_offset == 2);
+  });
+}
+
 TEST_CASE(
     "transactions: a timeout or a new producer aborts and fences, with the right error for each "
     "version") {
