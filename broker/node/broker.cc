@@ -478,7 +478,6 @@ BrokerIdentity Broker::identity() {
           .cluster_id = directory_->cluster_id(),
           .directory_id = directory_->directory_id(),
           .rack = config_.rack,
-          .previous_epoch = previous_epoch_,
           .features = metadata::supported_features(config_.metadata_version_max)};
 }
 
@@ -550,7 +549,8 @@ Result<> Broker::run() {
     metadata_.on_change([this] { follow_metadata(); });
     metadata_.on_change([this] { lifecycle_->follow_term(quorum_->core().term()); });
     parts.start("lifecycle", [this] {
-      return lifecycle_->run(listeners_, [this](metadata::BrokerEpoch) { follow_metadata(); });
+      return lifecycle_->run(listeners_, previous_epoch_,
+                             [this](metadata::BrokerEpoch) { follow_metadata(); });
     });
     parts.start("groups", [this] { return groups_->run(); });
     parts.start("transactions", [this] { return transactions_->run(); });

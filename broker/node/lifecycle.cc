@@ -50,10 +50,12 @@ Lifecycle::Lifecycle(Env& env, control::ControllerChannel& channel, BrokerIdenti
   incarnation_ = Uuid::of(high, ids.next());
 }
 
-Result<> Lifecycle::run(const std::vector<ListenerConfig>& listeners,
+Result<> Lifecycle::run(const std::vector<ListenerConfig>& listeners, BrokerEpoch previous_epoch,
                         const std::function<void(BrokerEpoch)>& on_epoch) {
   for (;;) {
-    TRY(register_broker(listeners));
+    TRY(register_broker(listeners, previous_epoch));
+    // A process that registers again has not lost any data from the page cache.
+    previous_epoch = epoch_;
     on_epoch(epoch_);
     if (caught_up(reports_.applied())) has_caught_up_.set();
     while (TRY(heartbeat())) {
@@ -74,7 +76,8 @@ void Lifecycle::begin_incarnation() {
   active_.reset();
 }
 
-Result<> Lifecycle::register_broker(const std::vector<ListenerConfig>& listeners) {
+Result<> Lifecycle::register_broker(const std::vector<ListenerConfig>& listeners,
+                                    BrokerEpoch previous_epoch) {
   BrokerRegistrationRequest request;
   request.broker_id = identity_.broker_id;
   request.cluster_id = identity_.cluster_id;
@@ -90,10 +93,7 @@ Result<> Lifecycle::register_broker(const std::vector<ListenerConfig>& listeners
                                 .min_supported_version = feature.min,
                                 .max_supported_version = feature.max});
   request.log_dirs = {identity_.directory_id};
-
-  // A process that registers again has not lost any data from the page cache.
-  request.previous_broker_epoch =
-      epoch_ == metadata::no_broker_epoch ? identity_.previous_epoch : epoch_;
+  request.previous_broker_epoch = previous_epoch;
   reports_.add_losses(request);
 
   for (;;) {

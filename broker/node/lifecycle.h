@@ -38,8 +38,6 @@ struct BrokerIdentity {
   std::string cluster_id;
   Uuid directory_id;
   std::string rack;
-  /// The epoch that a clean shutdown recorded.
-  metadata::BrokerEpoch previous_epoch = metadata::no_broker_epoch;
   std::vector<metadata::FeatureRange> features = metadata::supported_features();
 };
 
@@ -65,10 +63,11 @@ class Lifecycle {
             BrokerReports reports, HeartbeatTimes times);
 
   /// Registers and sends heartbeats until cancelled. `on_epoch` is called with every new epoch of
-  /// this incarnation, before the next request. Suspends.
+  /// this incarnation, before the next request. `previous_epoch` is the epoch that a clean shutdown
+  /// recorded, or no_broker_epoch. Suspends.
   /// Errors: invalid_argument (the cluster refuses this broker permanently); the disk's error, once
   /// the controller knows of the disk failure or could not be reached; cancelled.
-  Result<> run(const std::vector<ListenerConfig>& listeners,
+  Result<> run(const std::vector<ListenerConfig>& listeners, metadata::BrokerEpoch previous_epoch,
                const std::function<void(metadata::BrokerEpoch)>& on_epoch);
 
   /// Call this when BrokerReports::applied has advanced. Sends a heartbeat at once if the
@@ -107,7 +106,8 @@ class Lifecycle {
     return epoch_ != metadata::no_broker_epoch && applied > epoch_;
   }
   void begin_incarnation();
-  Result<> register_broker(const std::vector<ListenerConfig>& listeners);
+  Result<> register_broker(const std::vector<ListenerConfig>& listeners,
+                           metadata::BrokerEpoch previous_epoch);
   Result<bool> heartbeat();
   Result<> wait_for_next(Duration pause);
 

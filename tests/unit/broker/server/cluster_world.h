@@ -63,6 +63,8 @@ class ClusterWorld {
   sim::NodeId node(std::int32_t id) { return member_of(id).node; }
   /// Returns the settings of the broker's next start. Change them only while it is down.
   BrokerConfig& config(std::int32_t id) { return member_of(id).config; }
+  /// Returns the data directories of the broker's next start, besides its machine's disk.
+  std::vector<FurtherDisk>& further_disks(std::int32_t id) { return member_of(id).further; }
   /// Requires: the broker serves clients.
   Broker& broker(std::int32_t id) { return *member_of(id).running; }
 
@@ -115,6 +117,7 @@ class ClusterWorld {
  private:
   struct Member {
     BrokerConfig config;
+    std::vector<FurtherDisk> further;
     sim::NodeId node;
     bool formatted = false;
     std::unique_ptr<Event> stop;
@@ -169,7 +172,7 @@ class ClusterWorld {
     BrokerWatch watch;
     watch.on_ready = [&member](Broker& broker, const BrokerServer&) { member.running = &broker; };
     watch.on_going = [&member] { member.running = nullptr; };
-    member.ended = run_broker(env, member.config, *member.stop, watch);
+    member.ended = run_broker(env, member.config, *member.stop, watch, member.further);
   }
 
   const std::int32_t voters_;  // The first `voters_` brokers are the voters.
