@@ -120,7 +120,7 @@ SCENES = [
     every_size(
         {"examples": 5, "steps": 20},
         driven_examples,
-        [Row("drive", "", '"headline":"valid', times="examples", stdin="requests.jsonl")],
+        [Row("drive", "", '"status":0,"headline', times="examples", stdin="requests.jsonl")],
     ),
     every_size(
         {"runs": 2},
