@@ -675,6 +675,8 @@ Result<> Broker::close() {
   // failure yet.
   if (lifecycle_->epoch() == metadata::no_broker_epoch || log_directories().offline_count() > 0)
     return {};
+  // The controller trusts a clean shutdown, and only the extents show that a log has gone since.
+  if (!directory_->partitions().extents().sync()) return {};
   env_.trace.emit(closes_cleanly);
   return note_clean_shutdown(env_.disk, lifecycle_->epoch(), disk_deadline());
 }

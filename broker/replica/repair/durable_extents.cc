@@ -136,6 +136,15 @@ Result<> DurableExtents::wait_written() {
 
 void DurableExtents::sync_soon() { sync_urgent_.set(); }
 
+Result<> DurableExtents::sync() {
+  if (is_incomplete_ || slots_.empty()) return {};
+  const Mutex::Guard syncing = TRY(syncing_.lock());
+  Result<> synced = write_changed();
+  if (synced) synced = file_->sync(deadline());
+  if (!synced) rewrite_all();
+  return synced;
+}
+
 Result<> DurableExtents::withdraw(const TopicIdPartition& log) { return lower(log, std::nullopt); }
 
 Result<> DurableExtents::give_up(const TopicIdPartition& log) { return lower(log, Entry{log, {}}); }

@@ -57,6 +57,9 @@ class DurableExtents {
   Result<> wait_written();
   /// Requests a sync of the file without the usual delay. Does not suspend.
   void sync_soon();
+  /// Makes all earlier note() calls durable. An incomplete file stays as it is. Suspends. Errors:
+  /// as the disk.
+  Result<> sync();
   /// Durably removes the log's entry. Suspends. After a disk error, the entry may still be in the
   /// file.
   Result<> withdraw(const TopicIdPartition& log);
