@@ -52,7 +52,7 @@ class Goals:
             'consumer = [{ name = "reader", topics = ["busy"] }]\n'
         )
         words = "run", "idle.toml", "--jobs", 1, "--no-shrink", "--seed", self.options.seed
-        durations = [f"--set=duration={seconds}s" for seconds in (2, 2 + max(5, self.scaled(60)))]
+        durations = [f"--set=duration={seconds}s" for seconds in (2, 2 + max(5, self.scaled(300)))]
         # A difference magnifies noise, so the least of several runs counts.
         rounds = [
             [self.seconds_of(program, (*words, one), "(?m)^valid") for one in durations]
