@@ -116,7 +116,53 @@ def test_a_machine_passes_without_a_report_unless_no_example_checks_anything(fol
     assert not list(folder.rglob("report.html"))
 
     write(re.sub(r" +@rule\(\)\n +def send.*\n.*\n.*\n", "", MACHINE).format(scenario="SCENARIO"))
-    assert re.search("FailedHealthCheck|Unsatisfiable", run_pytest(status=1))
+    output = run_pytest(status=1)
+    assert re.search("FailedHealthCheck|Unsatisfiable", output)
+    assert re.search("runTest: the machine has tested nothing: .*no record was ack", output)
+
+
+def test_examples_without_a_verdict_are_counted_and_cannot_pass_alone(folder):
+    write("""
+        from hypothesis import given, settings, strategies as st
+
+        @settings(deadline=None)
+        @given(st.integers(0, 4))
+        def test_some(number):
+            with Driver(SCENARIO) as cluster:
+                if number >= 2:
+                    cluster.do("send", **SEND)
+
+        @settings(deadline=None)
+        @given(st.booleans())
+        def test_none(has_run):
+            if has_run:
+                Driver(SCENARIO).finish()
+    """)
+    output = run_pytest(status=1)
+    reason = r" \(commonest reason: .*no record was acknowledged"
+    assert re.search("test_some: 2 of 5 examples had no verdict" + reason, output)
+    assert re.search("test_none: the machine has tested nothing: .*" + reason, output)
+    assert "1 failed, 1 passed" in output
+
+
+def test_an_example_that_is_not_checked_is_counted_but_a_broken_check_is_an_error(folder):
+    write("""
+        from hypothesis import given, settings, strategies as st
+
+        @settings(deadline=None)
+        @given(st.booleans())
+        def test_unchecked(is_checked):
+            Driver(SCENARIO, set=[] if is_checked else "checks.log=false").do("send", **SEND)
+
+        @settings(deadline=None)
+        @given(st.booleans())
+        def test_broken(is_broken):
+            check = 'property = [{ name = "broken", command = "exit 7" }]' if is_broken else ""
+            Driver(SCENARIO + check).do("send", **SEND)
+    """)
+    output = run_pytest(status=1)
+    assert "test_unchecked: 1 of 2 examples had no verdict" in output
+    assert "FAILED test_it.py::test_broken" in output and "1 failed, 1 passed" in output
 
 
 def test_pytest_checks_a_run_that_the_test_has_not_finished(folder):

@@ -9,6 +9,7 @@ import itertools
 import os
 import pathlib
 import sys
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from types import TracebackType
@@ -60,6 +61,14 @@ class Outcome:
 
 
 @dataclass
+class Examples:
+    """Counts the runs of one test that were examples of Hypothesis."""
+
+    with_verdict: int = 0
+    without_verdict: Counter[str] = field(default_factory=Counter)  # For each reason.
+
+
+@dataclass
 class Defaults:
     """What applies to each Driver. The plugin sets it for each test, from pytest's options."""
 
@@ -68,6 +77,7 @@ class Defaults:
     out: pathlib.Path = pathlib.Path("faultline-reports/steps")
     # A test can fail in several ways, and each gets a folder.
     reports: Iterator[int] = field(default_factory=lambda: itertools.count(1))
+    examples: Examples = field(default_factory=Examples)
 
 
 defaults = Defaults()
@@ -159,7 +169,7 @@ class Driver:
     def finish(self) -> dict[str, Any]:
         """Ends the run with all checks. Returns the JSON of `faultline run` if they hold."""
         __tracebackhide__ = True
-        finished = self._end("finish", self._report_request())["finished"]
+        finished = self._finish(self._report_request())
         result: dict[str, Any] = finished["result"]
         if finished["status"] == 0:
             return result
@@ -169,7 +179,7 @@ class Driver:
             broken = GuaranteeBroken(text, result, report and pathlib.Path(report))
             add_paths(broken, finished)
             raise broken
-        if self._example and result["conclusion"]["outcome"] == "tested-nothing":
+        if self._example and proves_nothing(result):
             raise self._example.rejection
         problem = FaultlineError(
             f"{finished['text'].rstrip()}\nFaultline gave no verdict (status {finished['status']})."
@@ -202,12 +212,22 @@ class Driver:
         try:
             if request:
                 request["assertion"] = first_line_of(error)
-                add_paths(error, self._end("finish", request)["finished"])
+                add_paths(error, self._finish(request))
             else:
                 self.discard()
         except FaultlineError as problem:
             if request:
                 error.add_note(f"There is no report: {problem}")
+
+    def _finish(self, request: dict[str, Any]) -> dict[str, Any]:
+        __tracebackhide__ = True
+        finished: dict[str, Any] = self._end("finish", request)["finished"]
+        if self._example and (finished["status"] == 0 or finished["result"]["violated"]):
+            defaults.examples.with_verdict += 1
+        elif self._example:
+            reason = finished["result"]["conclusion"].get("reason") or finished["headline"]
+            defaults.examples.without_verdict[reason] += 1
+        return finished
 
     def _end_of_example(self) -> None:
         __tracebackhide__ = True
@@ -245,6 +265,15 @@ class Driver:
             if is_running:
                 unfinished.remove(self)
                 self._connection.is_busy = False
+
+
+def proves_nothing(result: dict[str, Any]) -> bool:
+    """Many examples are too short for the checks. A check that is broken is an error instead."""
+    outcome = result["conclusion"]["outcome"]
+    if outcome != "no-verdict":
+        return bool(outcome == "tested-nothing")
+    findings = (finding for seed in result["seeds"] for finding in seed["findings"])
+    return all(one["anomaly"] in ("vacuous", "not-checked") for one in findings if one["failure"])
 
 
 def outcome_of(response: dict[str, Any]) -> Outcome:

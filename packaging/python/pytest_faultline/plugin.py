@@ -12,6 +12,7 @@ from . import Cluster, FaultlineError, GuaranteeBroken, Simulator, context, driv
 DEFAULT_FOLDER = "faultline-reports"
 # The variables before any fixture has changed them. A saved failure runs with these.
 PLAIN_ENVIRONMENT = pytest.StashKey[dict]()
+NO_VERDICT = "faultline_no_verdict"  # A property of a test's report, which xdist passes on.
 OF_FIXTURES = weakref.WeakSet()  # The runs that end with a fixture.
 
 
@@ -76,6 +77,35 @@ def pytest_runtest_call():
         finally:
             for run in begun_since(earlier):
                 runs.push(run)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport(call):
+    """Notes the examples without a verdict, and fails a test that has no others."""
+    report = yield
+    examples = driver.defaults.examples
+    if call.when != "call" or report.skipped or not examples.without_verdict:
+        return report
+
+    [(reason, _)] = examples.without_verdict.most_common(1)
+    count = examples.without_verdict.total()
+    if examples.with_verdict == 0:
+        text = "the machine has tested nothing: no example did enough for a verdict"
+    elif report.passed:
+        text = f"{count} of {count + examples.with_verdict} examples had no verdict"
+    else:
+        return report  # Most of its examples come from shrinking.
+    text += f" (commonest reason: {reason})"
+    report.user_properties.append((NO_VERDICT, text))
+    if report.passed and examples.with_verdict == 0:
+        report.outcome, report.longrepr = "failed", text
+    return report
+
+
+def pytest_terminal_summary(terminalreporter):
+    for report in terminalreporter.getreports("passed") + terminalreporter.getreports("failed"):
+        if text := dict(getattr(report, "user_properties", ())).get(NO_VERDICT):
+            terminalreporter.write_line(f"{report.nodeid}: {text}")
 
 
 @pytest.hookimpl(wrapper=True)
