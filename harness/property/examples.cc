@@ -3,12 +3,42 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <utility>
 
 #include "harness/scenario/scenario_file.h"
 #include "harness/why/investigate.h"
 
 namespace faultline::property {
+namespace {
+
+bool proves_nothing(const checkers::Finding& finding) {
+  return finding.anomaly == checkers::anomaly::vacuous ||
+         finding.anomaly == checkers::anomaly::not_checked;
+}
+
+// Returns nothing if the example is valid.
+std::optional<std::string> reason_for_no_verdict(const harness::Scenario& scenario,
+                                                 const harness::RunResult& result) {
+  if (result.verdict() == harness::RunResult::Outcome::valid) {
+    for (const harness::Omission& omission : result.omissions)
+      if (is_incomplete(scenario, {omission})) return omission.what;
+    return std::nullopt;
+  }
+  const auto finding = std::ranges::find_if(result.findings, proves_nothing);
+  if (finding != result.findings.end()) return to_text(finding->sentence, result.history.names);
+  if (const auto* unchecked = result.unchecked_clients()) return unchecked->reason;
+  return std::string(to_string(result.verdict()));
+}
+
+// `faultline` has only the built-in systems. Any other is in the program that is running.
+std::string program_that_replays(const harness::System& system) {
+  const std::string_view name = system.catalog().name;
+  const bool is_built_in = name == "kafka" || name == "zookeeper" || name == "operations";
+  return is_built_in ? "faultline" : program_invocation_name;
+}
+
+}  // namespace
 
 MachineExamples::MachineExamples(const harness::System& system, std::string_view scenario,
                                  MachineOptions options)
@@ -40,18 +70,15 @@ bool MachineExamples::passes(std::uint64_t seed,
     }
   });
 
+  const std::optional<std::string> no_verdict = reason_for_no_verdict(scenario_, run.result);
   // Many examples are too short to prove anything, and a loss may be what the scenario expects.
   std::vector<checkers::Finding>& findings = run.result.findings;
   std::erase_if(findings, [&](const checkers::Finding& finding) {
-    const bool proves_nothing = finding.anomaly == checkers::anomaly::vacuous ||
-                                finding.anomaly == checkers::anomaly::not_checked;
-    return (has_begun && proves_nothing) || scenario_.expect.names(finding.anomaly) ||
+    return (has_begun && proves_nothing(finding)) || scenario_.expect.names(finding.anomaly) ||
            (failed_ && finding.anomaly != failed_->rule);
   });
   if (findings.empty()) {
-    const bool is_valid = run.result.verdict() == harness::RunResult::Outcome::valid &&
-                          !is_incomplete(scenario_, run.result.omissions);
-    ++(is_valid ? valid_ : vacuous_);
+    ++(no_verdict ? without_verdict_[*no_verdict] : valid_);
     steps_ += run.steps.size();
     return true;
   }
@@ -74,13 +101,22 @@ CheckResult MachineExamples::result(std::uint64_t generator_seed,
                                     const std::string& gave_up) const {
   const std::string why_not = problems_.empty() ? gave_up : problems_;
   if (!failed_ && !why_not.empty()) return {.text = "the machine cannot be checked: " + why_not};
+
+  std::uint64_t vacuous = 0;
+  for (const auto& [reason, count] : without_verdict_) vacuous += count;
+  const auto commonest =
+      std::ranges::max_element(without_verdict_, {}, [](const auto& one) { return one.second; });
+  const std::string because = vacuous == 0 ? "" : " (commonest reason: " + commonest->first + ")";
   if (!failed_ && valid_ == 0)
-    return {.text = "the machine has tested nothing: no example did enough for a verdict"};
+    return {.text =
+                "the machine has tested nothing: no example did enough for a verdict" + because};
   if (!failed_)
-    return {.holds = true,
-            .text = fmt::format(
-                "the machine holds for {} examples with {} steps{}", valid_ + vacuous_, steps_,
-                vacuous_ == 0 ? "" : fmt::format("; {} of them have no verdict", vacuous_))};
+    return {
+        .holds = true,
+        .text = fmt::format(
+            "the machine holds for {} examples with {} steps{}", valid_ + vacuous, steps_,
+            vacuous == 0 ? ""
+                         : fmt::format("; {} of the examples had no verdict{}", vacuous, because))};
 
   CheckResult failure{.complaint = failed_->text};
   failure.text = fmt::format("the machine fails after these steps:\n{}{}: {}\n",
@@ -93,9 +129,12 @@ CheckResult MachineExamples::result(std::uint64_t generator_seed,
   failure.text += fmt::format("to generate them again, pass .seed = {}", generator_seed);
   if (options_.out.empty() || failed_->rule.empty()) return failure;
 
-  const Result<harness::Failure> reported = harness::investigate(
-      {.scenario = smallest.scenario, .seed = smallest.seed, .rule = smallest.rule},
-      {.out = options_.out});
+  const Result<harness::Failure> reported =
+      harness::investigate({.scenario = smallest.scenario,
+                            .seed = smallest.seed,
+                            .rule = smallest.rule,
+                            .program = program_that_replays(*scenario_.system)},
+                           {.out = options_.out});
   failure.text += reported ? "; report: " + options_.out + "/report.html"
                            : "; no report: " + reported.error().detail;
   return failure;

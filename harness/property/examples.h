@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -54,7 +55,7 @@ class MachineExamples {
   std::vector<harness::PerformedStep> last_steps_;  // They are set only after an exception.
   std::optional<Failed> failed_;
   std::uint64_t valid_ = 0;
-  std::uint64_t vacuous_ = 0;
+  std::map<std::string, std::uint64_t> without_verdict_;  // The examples for each reason.
   std::uint64_t steps_ = 0;
 };
 

@@ -63,6 +63,9 @@ def test_the_machines_of_another_project_pass_and_find_their_bugs(folder):
         failure = faultline(bug, program=program, status=1, **seeded).stdout
         assert len(failure.splitlines()) <= 10, failure
         runner = {"program": program} if machine == "queue_machine" else {}
+        replay = f"replay    {machine if runner else 'faultline'} run report.html"
+        for saved in "scenario.toml", "report.txt":
+            assert replay in (folder / "out" / saved).read_text()
         assert "matches the report" in faultline("run", "out", status=1, **runner).stdout
         shutil.rmtree("out")
 

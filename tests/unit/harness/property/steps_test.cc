@@ -182,11 +182,22 @@ TEST_CASE("steps: rc::state finds a bug, and shrinks its commands") {
 
 TEST_CASE("steps: a machine that tests nothing, or has a wrong step, does not hold") {
   const auto idle = property::check_machine(sum_system(), "", [](Driver&) {}, {3});
-  CHECK_THAT(idle.text, Catch::Contains("tested nothing"));
+  CHECK_THAT(idle.text, Catch::Contains("tested nothing") &&
+                            Catch::Contains("reason: no step has completed an operation"));
   const auto wrong = property::check_machine(
       sum_system(), "", [](Driver& driver) { driver.perform(step("ad")); }, {3});
   CHECK_THAT(wrong.text, Catch::Contains("unknown step 'ad'"));
   CHECK((!idle && !wrong));
+}
+
+TEST_CASE("steps: a machine counts its examples without a verdict, and says why") {
+  int examples = 0;
+  const auto machine = [&](Driver& driver) {
+    if (++examples > 2) driver.perform(step("add"));
+  };
+  CHECK_THAT(property::check_machine(sum_system(), "", machine, {5}).text,
+             Catch::EndsWith("; 2 of the examples had no verdict (commonest reason: no step has "
+                             "completed an operation)"));
 }
 
 // The faults of disks and clocks show whether the monitors learn of faults that come late.
