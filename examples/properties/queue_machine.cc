@@ -108,10 +108,12 @@ struct QueueSystem final : System {
 
 void queue_machine(Driver& driver) {
   const auto any_put = property::with_key(step("put"), "message", rc::gen::inRange(1, 256));
-  for (const ScenarioStep& next :
-       *property::steps_of({any_put, step("take"), step("power_loss"), step("heal"),
-                            step("wait", {{"for", "100ms"}})}))
+  // Without `restart_after` and the wait, most operations would find the only server down.
+  const ScenarioStep crash = step("power_loss", {{"restart_after", "10ms"}});
+  for (const ScenarioStep& next : *property::steps_of({any_put, step("take"), crash})) {
     driver.perform(next);
+    if (next == crash) driver.perform(step("wait", {{"for", "100ms"}}));
+  }
 }
 
 int main(int argc, char** argv) {
