@@ -41,7 +41,8 @@ TEST_CASE("record search: a small batch is searched in a job, because it may exp
   REQUIRE(node.lead(0).has_value());
   protocol::BatchBuilder builder({.codec = protocol::Codec::zstd});
   builder.append(1000, std::nullopt, as_bytes(std::string(1 << 20, 'x')));
-  REQUIRE(node.append_stable(std::move(builder).build().value()).has_value());
+  const auto batch = std::move(builder).build().value();
+  REQUIRE(node.append_stable(batch).has_value());
 
   ReluctantJobs jobs;
   int count = 0;
