@@ -349,7 +349,7 @@ Result<> Replicas::step_in_turn(const TopicIdPartition& id, Slot& slot) {
                           slot.partition->leader_epoch() != state.leader_epoch;
   if (!takes_over || slot.is_in_use) return step(id, slot);
 
-  const Result<> turn = idle_takeovers_.acquire(1, after(env_.clock.now(), takeover_turn_timeout));
+  Result<> turn = idle_takeovers_.acquire(1, after(env_.clock.now(), takeover_turn_timeout));
   if (!turn && turn.error() == Errc::cancelled) return turn;
   const HeldPermits permit(idle_takeovers_, turn ? 1 : 0);
   return slot.target ? step(id, slot) : Result<>();

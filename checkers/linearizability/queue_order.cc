@@ -65,7 +65,7 @@ std::optional<Decision> Queue::decide(std::span<const QueueOperation> operations
   if (!decision.valid) return decision;
 
   assign_unknown_takes(unreturned_rows(*found), items, *found);
-  const Decision of_all = check_queue_rules(*found, items, decision);
+  Decision of_all = check_queue_rules(*found, items, decision);
   if (of_all.valid || found->unknown_takes.empty()) return of_all;
 
   // A violation among the returned values has a shorter proof, without any indefinite take.

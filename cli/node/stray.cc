@@ -194,7 +194,7 @@ Result<bool> print_stray(Env& env, const FoundStray& stray, const RecordPrinter&
 Result<> remove_neighbours(Env& env, std::span<const FoundStray> strays) {
   Disk& disk = *strays.front().disk;
   std::string removed;
-  const Result<> erased = [&]() -> Result<> {
+  Result<> erased = [&]() -> Result<> {
     for (const FoundStray& one : strays) {
       const std::uint64_t bytes = TRY(bytes_below(disk, one.path, no_deadline));
       TRY(Eraser{disk, env.trace, no_deadline}.remove_all(one.path, EraseCause::operator_order));

@@ -305,7 +305,7 @@ bool ProgramNode::is_new_warning(const std::string& line) {
 
 std::string ProgramNode::words_of_exit() const {
   constexpr std::ptrdiff_t lines_max = 3;
-  const std::string cause = named_cause();
+  std::string cause = named_cause();
   if (!cause.empty()) return cause;
   const std::deque<std::string>& lines = start_->last_lines;
   return fmt::format(

@@ -160,7 +160,7 @@ Result<> DamagedLog::rewrite(const SegmentInspection& inspection, const Source& 
                              bool compacted) const {
   const std::string path = path_of(inspection.file.text());
   const std::string draft_path = path + std::string(draft_suffix);
-  const Result<> unsummarized = eraser().remove(summary_path_of(path), EraseCause::own_file);
+  Result<> unsummarized = eraser().remove(summary_path_of(path), EraseCause::own_file);
   if (!unsummarized && unsummarized.error() != Errc::not_found) return unsummarized;
   TRY(disk_.sync_dir(directory_, timeout_.deadline()));
 

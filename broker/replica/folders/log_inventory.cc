@@ -5,9 +5,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <vector>
 
+#include "base/text.h"
 #include "broker/catalog/bugs.h"
 #include "broker/replica/folders/log_folders.h"
 #include "codec/text_checkpoint.h"
@@ -63,10 +63,8 @@ Result<> read_line(const codec::CheckpointLine& line, Inventory& inventory) {
   if (line.key == "dropped") {
     if (words.size() != 2) return unknown();
     const Result<Uuid> topic_id = parse_uuid(words[0]);
-    std::int32_t index = -1;
-    const char* const end = words[1].data() + words[1].size();
-    if (!topic_id || std::from_chars(words[1].data(), end, index).ptr != end || index < 0)
-      return unknown();
+    const std::int32_t index = integer_value<std::int32_t>(words[1]).value_or(-1);
+    if (!topic_id || index < 0) return unknown();
     inventory.dropped.insert({*topic_id, index});
     return {};
   }
