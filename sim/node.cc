@@ -156,12 +156,14 @@ void Node::on_turn() {
 }
 
 void Node::pause() {
+  if (!paused_) paused_at_ = clock_.now();
   paused_ = true;
   jobs_.pause();
   kernel_.record(id(), TraceKind::pause);
 }
 
 void Node::resume() {
+  if (paused_) note_pause(paused_at_, clock_.now());
   paused_ = false;
   kernel_.record(id(), TraceKind::resume);
   jobs_.resume();

@@ -143,6 +143,7 @@ class Node final : public Tasks {
   std::uint64_t incarnation_ = 0;
   bool root_returned_ = false;
   bool paused_ = false;
+  Time paused_at_{};       // On the node's clock.
   bool queued_ = false;    // Whether the node is in ready_.
   bool turn_due_ = false;  // Whether a turn event is in the queue.
   std::uint32_t slowness_ = 1;

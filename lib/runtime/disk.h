@@ -9,6 +9,7 @@
 // - A sync reports a failure only once. The next call may succeed although the data is not on disk.
 //   So a caller must not trust a file after a failed sync (the fsync trap).
 // - A call that timed out may still take effect later. Its Slices stay alive until then.
+// - A pause of the process is no timeout of the disk: see Tasks::pause_excuses_until().
 //
 // Paths are relative to the node's data directory, separated by '/', without "." or "..".
 // Destroying a File closes it, without a sync. On a real disk, any operation that names a path can

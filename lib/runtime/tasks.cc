@@ -41,6 +41,16 @@ Wake park(Time deadline) {
   return fiber->tasks_->park_current(deadline, true);
 }
 
+Wake park_for_disk(Time deadline, const std::function<bool()>& is_done) {
+  Wake why = park(deadline);
+  const Tasks& tasks = Fiber::current()->tasks();
+  while (why == Wake::timed_out && deadline < tasks.pause_excuses_until()) {
+    deadline = tasks.pause_excuses_until();
+    why = is_done() ? Wake::ready : park(deadline);
+  }
+  return why;
+}
+
 Wake park_uncancellable() {
   Fiber* fiber = Fiber::current();
   ENSURE(fiber != nullptr);
@@ -307,6 +317,12 @@ void Tasks::run_ready() {
   if (has_ready()) announce();
   if (escaped_ != nullptr) [[unlikely]]
     std::rethrow_exception(std::exchange(escaped_, nullptr));
+}
+
+void Tasks::note_pause(Time from, Time until) {
+  if (until - from >= 1s)
+    pause_excuses_until_ =
+        std::max(pause_excuses_until_, after(until, std::min<Duration>(until - from, 10s)));
 }
 
 void Tasks::fire_timers(Time now) {

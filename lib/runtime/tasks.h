@@ -13,6 +13,7 @@
 
 #include <cstddef>
 #include <exception>
+#include <functional>
 #include <map>
 #include <new>
 #include <string_view>
@@ -89,8 +90,13 @@ class Tasks {
   Step take_longest_step() { return std::exchange(longest_step_, {}); }
   std::size_t fiber_count() const { return fiber_count_; }
   bool dropping() const { return dropping_; }
+  /// Returns the time until which no disk operation times out, because the process was paused for
+  /// a second or more. That is as long again as the pause, up to ten seconds.
+  Time pause_excuses_until() const { return pause_excuses_until_; }
 
  protected:
+  /// The world says that no fiber could run in this period.
+  void note_pause(Time from, Time until);
   /// Tells the world that the first fiber has become ready. The world must call run_ready() soon.
   virtual void on_ready() = 0;
   /// Tells the world that next_timer() has become earlier. The world must call fire_timers() at
@@ -148,7 +154,12 @@ class Tasks {
   void* loop_sanitizer_ = nullptr;
   std::exception_ptr escaped_;
   Step longest_step_;
+  Time pause_excuses_until_ = Time::min();
 };
+
+/// Parks like park() for a disk operation, which makes `is_done` true and then wakes the fiber. A
+/// deadline that a pause of the process has used up is extended.
+Wake park_for_disk(Time deadline, const std::function<bool()>& is_done);
 
 class TaskGroup {
  public:

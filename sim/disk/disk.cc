@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "runtime/tasks.h"
 #include "sim/disk/file.h"
 #include "sim/disk/file_loss.h"
 #include "sim/network/internet.h"
@@ -124,7 +125,7 @@ void SimDisk::end_stall() {
 Result<> SimDisk::await(std::uint32_t slot, Time deadline) {
   // A timeout counts as injected only if a fault-free operation would have met the deadline.
   const bool waited_long_enough = deadline - kernel_.now >= longest_fault_free_;
-  const Wake wake = park(deadline);
+  const Wake wake = park_for_disk(deadline, [&] { return operations_[slot].done; });
   Operation& operation = operations_[slot];
   if (wake == Wake::ready) {
     if (operation.error.code == Errc::none) return {};

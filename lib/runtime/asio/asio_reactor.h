@@ -112,6 +112,10 @@ class AsioReactor final : public Reactor, public Tasks {
   }
 
   void arm(Time at) {
+    // The last timer is overdue only if this thread has not run.
+    const Time now = machine_now();
+    if (due_at_ < now) note_pause(due_at_, now);
+    due_at_ = std::max(at, now);
     armed_at_ = at;
     if (at == no_deadline) return;
     timer_.expires_at(std::chrono::steady_clock::time_point(at.time_since_epoch()));
@@ -149,6 +153,7 @@ class AsioReactor final : public Reactor, public Tasks {
   boost::asio::io_context context_{1};
   boost::asio::steady_timer timer_;
   Time armed_at_ = no_deadline;
+  Time due_at_ = no_deadline;  // The same, but not before the timer was armed.
   boost::asio::steady_timer trim_timer_;
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> keep_running_{
       context_.get_executor()};

@@ -24,6 +24,7 @@
 
 #include "runtime/fiber.h"
 #include "runtime/sync.h"
+#include "runtime/tasks.h"
 
 namespace faultline {
 
@@ -156,7 +157,7 @@ auto perform(FileLane& lane, Time deadline, Work work, const void* group_key = n
   auto& submitted = *task;
   lane.submit(std::move(task));
 
-  const Wake why = park(deadline);
+  const Wake why = park_for_disk(deadline, [&] { return submitted.done; });
   if (!submitted.done) return to_result(why).error();
   return submitted.take();
 }

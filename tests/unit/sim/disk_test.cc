@@ -551,3 +551,23 @@ TEST_CASE("disk: after random operations, a power loss leaves what file_state() 
   CHECK(promises > 20);
   CHECK(losses > 20);
 }
+
+TEST_CASE("disk: a pause of the process is no timeout, and a stalled disk still is one") {
+  for (const bool is_stalled : {false, true}) {
+    for (const Duration pause : {Duration(10s - 100us), Duration(10s), Duration(60s)}) {
+      sim::World world({.seed = 1});
+      Result<> replaced = Error(Errc::cancelled);
+      const sim::NodeId node = world.add_node("node", {"node"}, [&](Env& env) {
+        replaced = replace_file(env.disk, "a", Slice::copy_of("text"), env.clock.now() + 10s);
+      });
+      world.run_for(1ns);
+      world.pause(node);
+      if (is_stalled) world.stall_disk(node, 100s);
+      world.run_for(pause);
+      world.resume(node);
+      world.run_for(11s);
+      CHECK((replaced ? Errc::none : replaced.error().code) ==
+            (is_stalled ? Errc::timed_out : Errc::none));
+    }
+  }
+}

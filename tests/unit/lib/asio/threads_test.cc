@@ -161,3 +161,18 @@ TEST_CASE("write lanes: nothing overtakes a write that has timed out, even after
     }
   });
 }
+
+TEST_CASE("file lanes: a pause of the process does not use up the time of the disk") {
+  const TemporaryDirectory directory;
+  open_world_for(1, IoBackend::epoll, directory.path)->run([&](Env& env) {
+    const Time deadline = env.clock.now() + 1ms;
+    TaskGroup ticker(env.tasks);
+    ticker.spawn("ticker", [&] { static_cast<void>(sleep_until(env.clock.now() + 1ms)); });
+    static_cast<void>(yield());
+    std::this_thread::sleep_for(2s);
+    const auto file = env.disk.open("a", OpenMode::create, deadline);
+    REQUIRE(file);
+    const Slice bytes = Slice::copy_of(std::string(8 << 20, 'a'));
+    CHECK((*file)->write_at(0, {&bytes, 1}, deadline));
+  });
+}
