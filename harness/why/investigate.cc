@@ -67,8 +67,10 @@ bool has_removed_anything(const Failure& found, const Shrunk& shrunk) {
 
 std::string shrunk_origin(const Failure& found, const Shrunk& shrunk) {
   const std::string source = fmt::format("seed {} of {}", found.seed, found.scenario.name);
+  // No step of a model is ever left out, so nothing shows that it is needed.
+  const bool needs_all = shrunk.minimal && shrunk.rule != checkers::anomaly::model_violated;
   if (!has_removed_anything(found, shrunk))
-    return fmt::format("From {}{}.", source, shrunk.minimal ? ", which needs all its parts" : "");
+    return fmt::format("From {}{}.", source, needs_all ? ", which needs all its parts" : "");
   std::vector<std::string> left;
   const auto add = [&](std::size_t now, std::size_t before, std::string_view what) {
     if (now < before) left.push_back(fmt::format("{} of {} {}", now, before, what));
