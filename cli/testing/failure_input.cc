@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "cli/testing/consent.h"
 #include "cli/testing/scenario_input.h"
+#include "harness/report/replay.h"
 #include "reports/html/report.h"
 
 namespace faultline::cli {
@@ -27,6 +28,20 @@ std::string variant_in(const reports::Summary& summary) {
   return {};
 }
 
+Result<harness::Scenario> scenario_in_report(const FailureArgument& argument,
+                                             const std::string& file,
+                                             const reports::Summary& summary) {
+  Result<harness::Scenario> scenario =
+      parse_scenario(argument.program, summary.scenario, file, argument.settings);
+  const std::string own = harness::installed_name(argument.program.name);
+  if (scenario || summary.command.empty() || summary.command.contains(own + " run "))
+    return scenario;
+  return Error(Errc::invalid_argument,
+               fmt::format("{}: this report is of a system that {} lacks. Its own program replays "
+                           "it: {}",
+                           file, argument.program.name, summary.command));
+}
+
 Result<harness::Failure> failure_in_report(const FailureArgument& argument, const std::string& file,
                                            const std::string& page) {
   const Result<reports::Summary> summary = reports::summary_in(page);
@@ -41,8 +56,7 @@ Result<harness::Failure> failure_in_report(const FailureArgument& argument, cons
         file + ": this report has no scenario to replay, because it is of a history or a property");
 
   harness::Failure failure{.seed = *summary->seed};
-  failure.scenario =
-      TRY(parse_scenario(argument.program, summary->scenario, file, argument.settings));
+  failure.scenario = TRY(scenario_in_report(argument, file, *summary));
   if (summary->is_real && !argument.searches_seed)
     fmt::print(stderr,
                "{}: a real run does not replay; only its scenario and seed are used. `shrink` "

@@ -67,6 +67,8 @@ def test_the_machines_of_another_project_pass_and_find_their_bugs(folder):
         for saved in "scenario.toml", "report.txt":
             assert replay in (folder / "out" / saved).read_text()
         assert "matches the report" in faultline("run", "out", status=1, **runner).stdout
+        if runner:
+            assert f"replays it: {machine} run" in faultline("run", "out", status=2).stderr
         shutil.rmtree("out")
 
 
