@@ -111,6 +111,8 @@ struct Catalog {
   /// Returns the values of the servers' settings that are worth a test, and the defaults of the
   /// real product for other keys (key_values.h). May be null.
   std::vector<KeyValues> (*setting_values)(const Scenario& scenario) = nullptr;
+  /// The installed program that has this system too. If it is empty, only the running one does.
+  std::string_view program{};
 
   /// Each returns nullptr if the name is unknown.
   const Bug* find_bug(std::string_view name) const;

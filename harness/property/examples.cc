@@ -12,11 +12,6 @@
 namespace faultline::property {
 namespace {
 
-bool proves_nothing(const checkers::Finding& finding) {
-  return finding.anomaly == checkers::anomaly::vacuous ||
-         finding.anomaly == checkers::anomaly::not_checked;
-}
-
 // Returns nothing if the example is valid.
 std::optional<std::string> reason_for_no_verdict(const harness::Scenario& scenario,
                                                  const harness::RunResult& result) {
@@ -25,17 +20,16 @@ std::optional<std::string> reason_for_no_verdict(const harness::Scenario& scenar
       if (is_incomplete(scenario, {omission})) return omission.what;
     return std::nullopt;
   }
-  const auto finding = std::ranges::find_if(result.findings, proves_nothing);
+  const auto finding =
+      std::ranges::find_if(result.findings, harness::proves_nothing, &checkers::Finding::anomaly);
   if (finding != result.findings.end()) return to_text(finding->sentence, result.history.names);
   if (const auto* unchecked = result.unchecked_clients()) return unchecked->reason;
   return std::string(to_string(result.verdict()));
 }
 
-// `faultline` has only the built-in systems. Any other is in the program that is running.
 std::string program_that_replays(const harness::System& system) {
-  const std::string_view name = system.catalog().name;
-  const bool is_built_in = name == "kafka" || name == "zookeeper" || name == "operations";
-  return is_built_in ? "faultline" : program_invocation_name;
+  const std::string_view installed = system.catalog().program;
+  return installed.empty() ? program_invocation_name : std::string(installed);
 }
 
 }  // namespace
@@ -74,8 +68,8 @@ bool MachineExamples::passes(std::uint64_t seed,
   // Many examples are too short to prove anything, and a loss may be what the scenario expects.
   std::vector<checkers::Finding>& findings = run.result.findings;
   std::erase_if(findings, [&](const checkers::Finding& finding) {
-    return (has_begun && proves_nothing(finding)) || scenario_.expect.names(finding.anomaly) ||
-           (failed_ && finding.anomaly != failed_->rule);
+    return (has_begun && harness::proves_nothing(finding.anomaly)) ||
+           scenario_.expect.names(finding.anomaly) || (failed_ && finding.anomaly != failed_->rule);
   });
   if (findings.empty()) {
     ++(no_verdict ? without_verdict_[*no_verdict] : valid_);

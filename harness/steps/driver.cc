@@ -73,6 +73,10 @@ bool is_incomplete(const Scenario& scenario, const std::vector<Omission>& omissi
 
 // In a list, a step that hits nothing is an omission. So the list tolerates omissions, unless that
 // would hide one of the driven run, and change its verdict.
+bool proves_nothing(std::string_view rule) {
+  return rule == checkers::anomaly::vacuous || rule == checkers::anomaly::not_checked;
+}
+
 Scenario with_steps(Scenario scenario, const std::vector<PerformedStep>& steps,
                     const std::vector<Omission>& omissions) {
   scenario.steps.clear();

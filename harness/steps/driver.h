@@ -80,6 +80,8 @@ std::vector<std::string> settings_for_driver(std::string_view text,
                                              std::vector<std::string> settings = {});
 /// Returns whether a driven run has omitted something that `scenario` states and requires.
 bool is_incomplete(const Scenario& scenario, const std::vector<Omission>& omissions);
+/// Returns whether a finding of this rule only says that the run was too short for its checks.
+bool proves_nothing(std::string_view rule);
 /// Returns the scenario that lists the steps. `omissions` are those of their run.
 Scenario with_steps(Scenario scenario, const std::vector<PerformedStep>& steps,
                     const std::vector<Omission>& omissions = {});

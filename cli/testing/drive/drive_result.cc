@@ -2,12 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "cli/testing/run_findings.h"
 #include "harness/campaign/watchdog.h"
 #include "harness/report/real_run.h"
 #include "harness/scenario/scenario_file.h"
+#include "harness/steps/driver.h"
 
 namespace faultline::cli {
 namespace {
@@ -19,6 +21,15 @@ RunFindings findings_without_replay(const RunInput& input, const RunTotals& tota
   if (const harness::SeedReport* shown = totals.campaign.seed_to_show())
     findings.output.show(totals.campaign, *shown, input.failure);
   return findings;
+}
+
+// Many examples are too short for the checks. A check that is broken is an error instead.
+bool is_too_short(const reports::Conclusion& conclusion, const harness::SeedReport& report) {
+  if (conclusion.outcome() != reports::Outcome::no_verdict)
+    return conclusion.outcome() == reports::Outcome::tested_nothing;
+  return std::ranges::all_of(report.counts, [](const checkers::AnomalyCount& count) {
+    return !count.failure || harness::proves_nothing(count.anomaly);
+  });
 }
 
 }  // namespace
@@ -44,6 +55,7 @@ nlohmann::ordered_json finished_json(const RunOptions& options, const RunInput& 
   nlohmann::ordered_json result = totals.campaign.json(conclusion, seconds);
   add_findings(findings, result);
   return {{"status", static_cast<int>(conclusion.exit_code())},
+          {"too_short", is_too_short(conclusion, answer.report)},
           {"headline", conclusion.headline()},
           {"text", conclusion.headline() + "\n" + findings.output.text(nullptr, options.verbose)},
           {"scenario", fmt::format("# seed {}\n{}", seed, write_scenario(scenario))},

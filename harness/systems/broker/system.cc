@@ -58,7 +58,8 @@ Catalog BrokerSystem::kafka_catalog() {
                   .scenarios = {built_in_scenarios().begin(), built_in_scenarios().end()},
                   .setting_names = {{"unclean.leader.election.enable=true", "unclean election"}},
                   .has_measures = true,
-                  .setting_values = kafka_setting_values};
+                  .setting_values = kafka_setting_values,
+                  .program = "faultline"};
 
   // Only ApplicationSystem can run a scenario with programs.
   std::erase_if(catalog.scenarios, [](const ScenarioFile& file) {

@@ -32,7 +32,8 @@ Catalog operations_catalog() {
                  "a copy of a volume runs neither beside its original nor after it has run on",
                  "docs/guides/servers/containers.md"}},
       .scenario_folder = "procedures/",
-      .scenarios = {built_in_scenarios().begin(), built_in_scenarios().end()}};
+      .scenarios = {built_in_scenarios().begin(), built_in_scenarios().end()},
+      .program = "faultline"};
   catalog.bugs.insert(catalog.bugs.end(),
                       {&bugs::late_lookup_discarded, &bugs::leaders_file_decides,
                        &bugs::ready_before_voting, &bugs::listing_taken_for_all});

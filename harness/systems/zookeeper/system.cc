@@ -41,7 +41,8 @@ Catalog zookeeper_catalog() {
       .probes = {probes::of_zookeeper_service.begin(), probes::of_zookeeper_service.end()},
       .rules = {coordination::rules.begin(), coordination::rules.end()},
       .scenario_folder = "zookeeper/",
-      .scenarios = {built_in_scenarios().begin(), built_in_scenarios().end()}};
+      .scenarios = {built_in_scenarios().begin(), built_in_scenarios().end()},
+      .program = "faultline"};
   catalog.probes.insert(catalog.probes.end(), probes::of_quorum.begin(), probes::of_quorum.end());
   catalog.bugs.push_back(&bugs::histories_not_compared);
   return catalog;

@@ -179,7 +179,7 @@ class Driver:
             broken = GuaranteeBroken(text, result, report and pathlib.Path(report))
             add_paths(broken, finished)
             raise broken
-        if self._example and proves_nothing(result):
+        if self._example and finished["too_short"]:
             raise self._example.rejection
         problem = FaultlineError(
             f"{finished['text'].rstrip()}\nFaultline gave no verdict (status {finished['status']})."
@@ -265,15 +265,6 @@ class Driver:
             if is_running:
                 unfinished.remove(self)
                 self._connection.is_busy = False
-
-
-def proves_nothing(result: dict[str, Any]) -> bool:
-    """Many examples are too short for the checks. A check that is broken is an error instead."""
-    outcome = result["conclusion"]["outcome"]
-    if outcome != "no-verdict":
-        return bool(outcome == "tested-nothing")
-    findings = (finding for seed in result["seeds"] for finding in seed["findings"])
-    return all(one["anomaly"] in ("vacuous", "not-checked") for one in findings if one["failure"])
 
 
 def outcome_of(response: dict[str, Any]) -> Outcome:
