@@ -34,6 +34,7 @@ constexpr auto needs_of_rules = std::to_array<NamedNeed>({
     {anomaly::wrong_epoch_end, RuleNeed::kafka_cluster},
     {anomaly::wrong_follower_read, RuleNeed::kafka_cluster},
     {anomaly::wrong_setting, RuleNeed::kafka_cluster},
+    {anomaly::wrong_assignment, RuleNeed::kafka_cluster},
     {anomaly::not_linearizable, RuleNeed::linearizability},
     {anomaly::key_reordered, RuleNeed::keys},
     {anomaly::uncommitted_read, RuleNeed::transactions},

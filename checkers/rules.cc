@@ -276,6 +276,10 @@ constexpr std::array built_in_rules{
          "a follower returns the same records as the leader", "KIP-392"},
     Rule{anomaly::wrong_setting, safety, "harness",
          "a topic has the settings that were confirmed last", "KIP-339"},
+    Rule{anomaly::wrong_assignment, safety, "harness",
+         "once a group with `changes` has settled, its partitions belong to the members that "
+         "subscribe to them, by an assignor that they ask for",
+         "KIP-429, KIP-848, KIP-932"},
     Rule{anomaly::wrong_response, safety, "harness",
          "a server refuses what the protocol forbids, and reports what it has done",
          "Kafka protocol guide; KIP-98, KIP-345, KIP-447, KIP-848, KIP-890"},

@@ -134,6 +134,7 @@ inline constexpr std::string_view wrong_time_lookup = "wrong-time-lookup";
 inline constexpr std::string_view wrong_epoch_end = "wrong-epoch-end";
 inline constexpr std::string_view wrong_follower_read = "wrong-follower-read";
 inline constexpr std::string_view wrong_setting = "wrong-setting";
+inline constexpr std::string_view wrong_assignment = "wrong-assignment";
 inline constexpr std::string_view wrong_response = "wrong-response";
 inline constexpr std::string_view never_happened = "never-happened";
 

@@ -106,6 +106,18 @@ inline constexpr Bug kafka_16147{
 inline constexpr Bug kafka_9801{
     "kafka-9801", "a static member that returns before SyncGroup is replaced silently",
     "the group rebalances"};
+inline constexpr Bug kafka_21409{
+    "kafka-21409", "a change to a new pattern that matches no topic starts no rebalance",
+    "each change of a subscription raises the group epoch"};
+inline constexpr Bug returning_topics_ignored{
+    "returning-topics-ignored",
+    "a static member that returns with other topics keeps its partitions", "the group rebalances"};
+inline constexpr Bug assignor_change_ignored{
+    "assignor-change-ignored", "only the heartbeat that joins can name a member's assignor",
+    "each heartbeat can"};
+inline constexpr Bug assignor_change_waits{
+    "assignor-change-waits", "a new assignor takes effect only at the next rebalance",
+    "a change of a member's assignor raises the group epoch"};
 inline constexpr Bug kafka_20742{
     "kafka-20742", "a partition that is added to a share group's topic starts at its end",
     "it starts at offset 0"};
@@ -205,6 +217,10 @@ inline constexpr std::array of_broker{&kip_101,
                                       &aborts_forgotten,
                                       &kafka_16147,
                                       &kafka_9801,
+                                      &kafka_21409,
+                                      &returning_topics_ignored,
+                                      &assignor_change_ignored,
+                                      &assignor_change_waits,
                                       &kafka_20742,
                                       &kafka_5600,
                                       &commit_of_old_generation,

@@ -22,12 +22,16 @@ OffsetExpiry::OffsetExpiry(const LogCheck& check) : check_(check) {
     Time since{};
     std::optional<std::size_t> presence{};
   };
-  std::map<std::pair<std::uint32_t, std::int32_t>, Member> members;
+  using MemberId = std::pair<std::uint32_t, std::int32_t>;
+  std::map<MemberId, Member> members;
+  std::map<MemberId, std::set<PartitionIndex>> unconfirmed_of;
   for (const LogOperation& operation : check.history.operations) {
     const OperationDetails& details = check.history.details_of(operation);
     if (details.group == 0 || operation.outcome != Outcome::ok) continue;
     Group& group = groups_[details.group];
     Member& member = members[{details.group, operation.process}];
+    std::set<PartitionIndex>& unconfirmed = unconfirmed_of[{details.group, operation.process}];
+    update_unconfirmed(member.subscription, operation, unconfirmed);
 
     if (operation.kind == OperationKind::subscribe) {
       member = {.subscription = &operation};
@@ -41,12 +45,27 @@ OffsetExpiry::OffsetExpiry(const LogCheck& check) : check_(check) {
 
     if (!member.presence) {
       member.presence = group.presences.size();
-      group.presences.push_back({member.since, operation.invoked, member.subscription});
+      group.presences.push_back(
+          {member.since, operation.invoked, member.subscription, unconfirmed});
     }
     group.presences[*member.presence].until = operation.invoked;
   }
 
   for (auto& [index, group] : groups_) sort_range(group.presences, {}, &Presence::from);
+}
+
+// `subscription` is the member's last one before `operation`, if any. An empty one ends a
+// membership, and the request that begins the next states all of its topics.
+void OffsetExpiry::update_unconfirmed(const LogOperation* subscription,
+                                      const LogOperation& operation,
+                                      std::set<PartitionIndex>& unconfirmed) const {
+  const bool subscribes = operation.kind == OperationKind::subscribe;
+  if (subscribes && (subscription == nullptr || subscription->record_count == 0))
+    return unconfirmed.clear();
+  for (const LogRecord& record : check_.history.records_of(operation)) {
+    if (subscribes && !lists(*subscription, record.partition)) unconfirmed.insert(record.partition);
+    if (operation.kind == OperationKind::rebalance) unconfirmed.erase(record.partition);
+  }
 }
 
 bool OffsetExpiry::lists(const LogOperation& subscription, PartitionIndex partition) const {
@@ -73,7 +92,8 @@ bool OffsetExpiry::is_possible(std::uint32_t group, PartitionIndex partition, Ti
   };
   for (const Presence& presence : known->second.presences) {
     if (presence.from > now) break;
-    if (!lists(*presence.subscription, partition)) continue;
+    if (!lists(*presence.subscription, partition) || presence.unconfirmed.contains(partition))
+      continue;
     if (may_expire_until(presence.from)) return true;
     absent_since = std::max(absent_since, presence.until);
   }

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <vector>
 
 #include "base/time.h"
@@ -34,12 +35,17 @@ class OffsetExpiry {
     Time from;
     Time until;
     const LogOperation* subscription;
+    /// Partitions that the member has added to its subscription while it lived, and has not been
+    /// given since. Its coordinator may not know of them yet.
+    std::set<PartitionIndex> unconfirmed;
   };
   struct Group {
     std::vector<Presence> presences;  // Sorted by `from`.
     std::vector<const LogOperation*> subscriptions;
   };
 
+  void update_unconfirmed(const LogOperation* subscription, const LogOperation& operation,
+                          std::set<PartitionIndex>& unconfirmed) const;
   bool lists(const LogOperation& subscription, PartitionIndex partition) const;
 
   const LogCheck& check_;

@@ -78,6 +78,7 @@ KAFKA_TIMERS = [
     ('group[0].reset="latest"', 'group[1].reset="latest"', 'pipeline[0].reset="latest"'),
     ('group[0].reset="earliest"', 'group[1].reset="earliest"', 'pipeline[0].reset="earliest"'),
     ("group[0].subsets=true", 'group[0].stay=["5s", "90s"]'),
+    ('group[0].changes=["topics", "assignor"]', 'group[0].change_every=["5s", "90s"]'),
     fault(f'kind = "hold_request", request = "Produce", {WRITER}'),
     (
         *fault(f'kind = "hold_response", request = "Produce", {WRITER}'),

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "broker/client/consumer/assignors.h"
 #include "broker/protocol/messages/offset_commit.h"
 #include "broker/protocol/messages/offset_fetch.h"
 
@@ -33,6 +34,19 @@ Result<> GroupConfig::validate() const {
                "heartbeat.interval.ms must be less than session.timeout.ms");
 }
 
+std::vector<std::string> Subscription::assignors(GroupProtocol protocol) const {
+  std::vector<std::string> names;
+  if (protocol == GroupProtocol::consumer) {
+    if (assignor.has_value()) names.push_back(*assignor);
+    return names;
+  }
+  // A member that first gives up all its partitions can use either assignor.
+  if (protocol == GroupProtocol::classic) names.emplace_back(range_assignor);
+  names.emplace(assignor == cooperative_assignor ? names.begin() : names.end(),
+                cooperative_assignor);
+  return names;
+}
+
 GroupConsumer::GroupConsumer(const Env& env, const ConsumerConfig& config, GroupConfig group,
                              GroupHooks hooks, std::string_view name)
     : cluster_config_(config.cluster),
@@ -48,6 +62,7 @@ GroupConsumer::GroupConsumer(const Env& env, const ConsumerConfig& config, Group
 
   membership_.identity.group_id = config_.group_id;
   membership_.identity.instance_id = config_.instance_id;
+  membership_.subscription = {config_.topics, config_.pattern, config_.assignor};
   membership_.wake_user = [this] { consumer_.wake(); };
   if (config_.without_coordinator == WithoutCoordinator::follows_no_new_leader)
     consumer_.ask_before_new_leader([this] { return coordinator_.is_known(); });
@@ -101,6 +116,12 @@ void GroupConsumer::on_assignment(std::function<void()> listener) {
     consumer_.wake();
     listener();
   };
+}
+
+void GroupConsumer::subscribe(Subscription subscription) {
+  ENSURE(config_.protocol == GroupProtocol::consumer || !subscription.pattern.has_value());
+  membership_.subscription = std::move(subscription);
+  membership_.followed.notify_all();
 }
 
 ClientResult<> GroupConsumer::prepare_to_read() {

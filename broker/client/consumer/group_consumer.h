@@ -52,6 +52,9 @@ class GroupConsumer {
   ClientResult<> follow_group();
   /// `listener` is called when there is an assignment to follow. It must not suspend.
   void on_assignment(std::function<void()> listener);
+  /// Replaces the topics, the pattern and the assignor. The member keeps its partitions until the
+  /// group takes them away. Requires: only a member of the consumer protocol has a pattern.
+  void subscribe(Subscription subscription);
   /// Gives up all partitions and tells the coordinator. After that poll() fails. Suspends.
   ClientResult<> leave(Time deadline);
 

@@ -8,13 +8,27 @@
 
 #include <functional>
 #include <optional>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "broker/client/consumer/group_config.h"
 #include "broker/client/coordinator.h"
 #include "runtime/sync.h"
 
 namespace faultline::client {
+
+/// What a member asks its group for. The fields are those of GroupConfig, except that a classic
+/// member may also name an assignor, which it then prefers.
+struct Subscription {
+  std::vector<std::string> topics;
+  std::optional<std::string> pattern{};
+  std::optional<std::string> assignor{};
+
+  /// Returns the assignors that a member of `protocol` names, the preferred one first.
+  std::vector<std::string> assignors(GroupProtocol protocol) const;
+  bool operator==(const Subscription&) const = default;
+};
 
 struct Membership {
   /// Sets the exact partitions that the member may own from now on.
@@ -32,7 +46,8 @@ struct Membership {
     assign({});
     return followed.wait_until([this] { return settled; });
   }
-  /// Suspends until `time`, or until the user has applied an assignment. Errors: cancelled.
+  /// Suspends until `time`, or until the user has applied an assignment or subscribed anew.
+  /// Errors: cancelled.
   Result<> rest_until(Time time) {
     const Result<> woken = followed.wait(time);
     return woken || woken.error() == Errc::timed_out ? Result<>() : woken;
@@ -47,6 +62,7 @@ struct Membership {
   PartitionSet assigned;
   std::optional<ClientError> retrying;  // The error that is being retried, kept for diagnostics.
   // The user's fiber writes these fields.
+  Subscription subscription;
   PartitionSet owned;
   Condition followed;
   // Changed by the protocol's fiber, and reset when the user has applied the assignment.

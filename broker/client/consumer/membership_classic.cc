@@ -39,6 +39,7 @@ class ClassicMember {
   // Joins the group or runs one heartbeat step. After a rebalance or an eviction, arranges for the
   // member to rejoin.
   ClientResult<> step() {
+    if (member_.subscription != joined_with_) must_join_ = true;
     if (must_join_ && config_.protocol == GroupProtocol::classic &&
         std::exchange(member_.is_joined, false))
       member_.assign({});
@@ -89,7 +90,7 @@ class ClassicMember {
 
   protocol::JoinGroupRequest join_request() const {
     protocol::ConsumerProtocolSubscription subscription;
-    subscription.topics = config_.topics;
+    subscription.topics = joined_with_.topics;
     subscription.owned_partitions = by_topic<ConsumerProtocolTopic>(member_.owned);
     subscription.generation_id = member_.owned.empty() ? -1 : identity_.generation;
 
@@ -101,10 +102,8 @@ class ClassicMember {
     request.group_instance_id = config_.instance_id;
     request.protocol_type = protocol::consumer_protocol_type;
     const Blob metadata = protocol::encode_subscription(subscription);
-    // A member that first gives up all its partitions can use either assignor.
-    if (config_.protocol == GroupProtocol::classic)
-      request.protocols.push_back({std::string(range_assignor), metadata});
-    request.protocols.push_back({std::string(cooperative_assignor), metadata});
+    for (std::string& name : joined_with_.assignors(config_.protocol))
+      request.protocols.push_back({std::move(name), metadata});
     return request;
   }
 
@@ -113,6 +112,7 @@ class ClassicMember {
       return response.error_code == ErrorCode::member_id_required ? ErrorCode::none
                                                                   : response.error_code;
     };
+    joined_with_ = member_.subscription;
     JoinGroupResponse joined = TRY(parts_.coordinator.call(join_request(), waiting(), error_of));
     identity_.member_id = joined.member_id;
     if (joined.error_code == ErrorCode::member_id_required) return {};
@@ -210,6 +210,7 @@ class ClassicMember {
   MemberIdentity& identity_;
   // These members change, and exist only in memory.
   bool must_join_ = true;
+  Subscription joined_with_;       // That of the last JoinGroup.
   std::int64_t last_joined_ = -1;  // The generation that the member last joined.
   Time next_heartbeat_{};
   Time session_end_ = no_deadline;  // The time when the member ends its own session.

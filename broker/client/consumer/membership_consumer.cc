@@ -32,12 +32,13 @@ class HeartbeatingMember {
   explicit HeartbeatingMember(const MemberParts& parts)
       : parts_(parts), config_(parts.config), member_(parts.membership) {}
 
-  // Sends a heartbeat if it is due or if the held partitions have changed, and waits otherwise.
+  // Sends a heartbeat if it is due or if it has news, and waits otherwise.
   ClientResult<> step() {
     std::erase_if(held_, [this](const auto& entry) {
       return !target_.contains(entry.second) && !member_.owned.contains(entry.first);
     });
-    if (reported_ == held_ && parts_.cluster.clock().now() < next_heartbeat_) {
+    const bool has_news = reported_ != held_ || sent_ != member_.subscription;
+    if (!has_news && parts_.cluster.clock().now() < next_heartbeat_) {
       TRY(member_.rest_until(next_heartbeat_));
       return {};
     }
@@ -47,6 +48,7 @@ class HeartbeatingMember {
     if (response) return accept(*response);
 
     reported_.reset();
+    if (response.error().is_transport() && !first_unanswered_) first_unanswered_ = sent_;
     const ErrorCode code = response.error().code;
     const bool is_out = code == ErrorCode::unknown_member_id ||
                         code == ErrorCode::fenced_member_epoch ||
@@ -62,14 +64,11 @@ class HeartbeatingMember {
   using Held = std::map<TopicPartition, TopicIdPartition>;
 
   // Builds a heartbeat without the fields that the coordinator is known to have.
-  ConsumerGroupHeartbeatRequest request() const {
+  ConsumerGroupHeartbeatRequest request() {
     ConsumerGroupHeartbeatRequest request = heartbeat_of(member_.identity, epoch_);
-    if (!reported_.has_value()) {
+    if (!reported_.has_value())
       request.rebalance_timeout_ms = wire_milliseconds(config_.rebalance_timeout);
-      request.subscribed_topic_names = config_.topics;
-      request.subscribed_topic_regex = config_.pattern;
-      request.server_assignor = config_.assignor;
-    }
+    add_subscription(request);
 
     if (reported_ == held_ && !must_report_) return request;
     auto& topics = request.topic_partitions.emplace();
@@ -79,6 +78,22 @@ class HeartbeatingMember {
       topics.back().partitions.push_back(id.partition);
     }
     return request;
+  }
+
+  // A heartbeat without a response may still arrive, and bring an old subscription back. So a
+  // member that has subscribed anew since then repeats its subscription in each heartbeat.
+  void add_subscription(ConsumerGroupHeartbeatRequest& request) {
+    const Subscription& now = member_.subscription;
+    if (first_unanswered_.has_value() && *first_unanswered_ != now) may_be_undone_ = true;
+    if (now.pattern.has_value()) has_had_pattern_ = true;
+
+    const bool sends_all = !reported_.has_value() || may_be_undone_;
+    if (sends_all || now.topics != sent_.topics) request.subscribed_topic_names = now.topics;
+    if (sends_all || now.assignor != sent_.assignor) request.server_assignor = now.assignor;
+    // An absent pattern means "unchanged", and an empty one means "none".
+    if (has_had_pattern_ && (sends_all || now.pattern != sent_.pattern))
+      request.subscribed_topic_regex = now.pattern.value_or("");
+    sent_ = now;
   }
 
   ClientResult<> accept(const ConsumerGroupHeartbeatResponse& response) {
@@ -97,7 +112,7 @@ class HeartbeatingMember {
     if (offer_target()) return {};
 
     // The assignment contains unknown topic ids, so their names must be looked up.
-    const auto topics = config_.pattern.has_value() ? std::nullopt : std::optional(config_.topics);
+    const auto topics = sent_.pattern.has_value() ? std::nullopt : std::optional(sent_.topics);
     const Metadata metadata = TRY(parts_.cluster.describe(topics, parts_.request_deadline()));
     for (const auto& [name, topic] : metadata.topics) names_[topic.id] = name;
     offer_target();
@@ -137,6 +152,10 @@ class HeartbeatingMember {
   // Whether a report is pending. The coordinator may be waiting for a partition that the user never
   // took.
   bool must_report_ = false;
+  Subscription sent_;  // That of the last heartbeat.
+  std::optional<Subscription> first_unanswered_;
+  bool may_be_undone_ = false;
+  bool has_had_pattern_ = false;
   std::map<Uuid, std::string> names_;
   Time next_heartbeat_{};
 };

@@ -33,6 +33,7 @@ ShareConsumer::ShareConsumer(const Env& env, ShareConsumerConfig config, std::st
       member_id_(new_share_member_id(env.random.child(name).stream("client.member"))),
       cluster_(env, config_.cluster, name),
       coordinator_(cluster_, CoordinatorKind::group, config_.group_id),
+      topics_(config_.topics),
       requests_(env.tasks),
       heartbeats_(env.tasks) {
   heartbeats_.spawn("client.share_heartbeats", [this] { send_heartbeats(); });
@@ -40,14 +41,20 @@ ShareConsumer::ShareConsumer(const Env& env, ShareConsumerConfig config, std::st
 
 void ShareConsumer::send_heartbeats() {
   protocol::ShareGroupHeartbeatRequest request{.group_id = config_.group_id,
-                                               .member_id = member_id_,
-                                               .subscribed_topic_names = config_.topics};
+                                               .member_id = member_id_};
   std::uint32_t failures = 0;
+  std::vector<std::string> sent;
+  bool has_unanswered = false;
   for (Duration pause{}; sleep_until(after(cluster_.clock().now(), pause));) {
+    // The coordinator responds to a full request with the assignment, which may have been lost. And
+    // a heartbeat without a response may still arrive, and bring old topics back.
+    const bool is_full = failures > 0 || request.member_epoch == 0 || sent != topics_ ||
+                         (has_unanswered && has_resubscribed_);
+    sent = topics_;
+    request.subscribed_topic_names = is_full ? std::optional(sent) : std::nullopt;
     const auto response = coordinator_.call(request, {});
     if (!response) {
-      // The coordinator responds to a full request with the assignment, which may have been lost.
-      request.subscribed_topic_names = config_.topics;
+      has_unanswered = has_unanswered || response.error().is_transport();
       pause = cluster_.retry_delay(++failures);
       if (request.member_epoch != 0 && ends_share_membership(response.error().code)) {
         request.member_epoch = 0;
@@ -61,7 +68,6 @@ void ShareConsumer::send_heartbeats() {
     failures = 0;
     pause = std::chrono::milliseconds(std::max(response->heartbeat_interval_ms, 1));
     request.member_epoch = response->member_epoch;
-    if (request.member_epoch != 0) request.subscribed_topic_names.reset();
     if (!response->assignment) continue;
     assigned_.clear();
     for (const auto& topic : response->assignment->topic_partitions) {
@@ -70,6 +76,12 @@ void ShareConsumer::send_heartbeats() {
     }
     changed_.notify_all();
   }
+}
+
+void ShareConsumer::subscribe(std::vector<std::string> topics) {
+  ENSURE(!topics.empty());
+  has_resubscribed_ = has_resubscribed_ || topics != topics_;
+  topics_ = std::move(topics);
 }
 
 void ShareConsumer::note(const ClientError& error) {
@@ -113,8 +125,9 @@ bool ShareConsumer::may_fetch_from(std::int32_t broker) const {
 
 void ShareConsumer::refresh_metadata() {
   const Duration timeout = config_.cluster.connection.request_timeout;
-  for (const std::string& topic : config_.topics) cluster_.mark_stale(topic);
-  for (const std::string& topic : config_.topics) {
+  const std::vector<std::string> topics = topics_;  // subscribe() may come in between.
+  for (const std::string& topic : topics) cluster_.mark_stale(topic);
+  for (const std::string& topic : topics) {
     const auto refreshed =
         cluster_.refresh_if_needed(topic, after(cluster_.clock().now(), timeout));
     if (!refreshed) note(refreshed.error());
@@ -206,7 +219,7 @@ void ShareConsumer::start(std::int32_t broker, Purpose purpose) {
     link.failures = sent ? 0 : link.failures + 1;
     if (!sent) {
       note(sent.error());
-      for (const std::string& topic : config_.topics) cluster_.mark_stale(topic);
+      for (const std::string& topic : topics_) cluster_.mark_stale(topic);
       changed_.notify_all();
       if (!sleep_until(after(cluster_.clock().now(), cluster_.retry_delay(link.failures)))) return;
     }

@@ -51,6 +51,8 @@ class ShareConsumer {
   std::vector<AcquiredRecord> await_fetches(Time deadline);
   /// Suspends until the member has partitions. Errors: timed_out; those of poll().
   ClientResult<> await_assignment(Time deadline);
+  /// Replaces the topics, from the next heartbeat on. Requires: there is at least one.
+  void subscribe(std::vector<std::string> topics);
   /// Queues an acknowledgement. The next poll(), commit() or close() sends it.
   void acknowledge(const AcquiredRecord& record, protocol::AcknowledgeType type);
   /// Sends the queued acknowledgements, and waits for their responses. Suspends.
@@ -92,6 +94,8 @@ class ShareConsumer {
   // These members change, and exist only in memory.
   Cluster cluster_;
   Coordinator coordinator_;
+  std::vector<std::string> topics_;
+  bool has_resubscribed_ = false;
   std::vector<TopicIdPartition> assigned_;
   std::map<std::int32_t, Link> links_;
   std::int32_t records_max_ = 0;

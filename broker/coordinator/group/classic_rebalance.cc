@@ -124,6 +124,7 @@ bool ClassicGroup::can_return_quietly(const ClassicMember& known, const Join& jo
   // Known bug: the leader's in-flight assignment still refers to the old member id.
   if (bug(bugs::kafka_9801) && state_ == State::completing) return true;
   if (state_ != State::stable) return false;
+  if (bug(bugs::returning_topics_ignored)) return true;
   return protocol_type_ != protocol::consumer_protocol_type ||
          topics_in(known.terms.protocols.front()) == topics_in(join.protocols.front());
 }

@@ -3,6 +3,7 @@
 
 #include "base/check.h"
 #include "base/sequence.h"
+#include "broker/catalog/bugs.h"
 #include "broker/config/group_config.h"
 #include "broker/coordinator/group/consumer_group.h"
 #include "broker/coordinator/group/memory.h"
@@ -112,8 +113,14 @@ Outcome<ConsumerMember*> ConsumerGroup::enrol(GroupContext& context, ConsumerMem
     context.write(RecordType::current, member.id, member.holding.value());
   }
 
-  if (member.subscription != before.subscription ||
-      member.profile.assignor != before.profile.assignor)
+  bool has_new_subscription = member.subscription != before.subscription;
+  // Known bug: the epoch is left to the first match of a new pattern.
+  if (bug(bugs::kafka_21409) && known != nullptr &&
+      member.subscription->first.topics == before.subscription->first.topics &&
+      subscriptions_.awaits_match(member.subscription->first))
+    has_new_subscription = false;
+  if (bug(bugs::assignor_change_waits)) before.profile.assignor = member.profile.assignor;
+  if (has_new_subscription || member.profile.assignor != before.profile.assignor)
     raise_epoch(context);
   if (before.subscription != nullptr) subscriptions_.remove(context, before.subscription);
   return &member;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/regex.h"
+#include "broker/catalog/bugs.h"
 #include "broker/config/group_config.h"
 #include "broker/coordinator/group/consumer_group.h"
 
@@ -170,6 +171,7 @@ Outcome<ConsumerMember*> ConsumerGroup::update(GroupContext& context,
   profile.classic.reset();
   if (request.rack_id) profile.rack_id = request.rack_id;
   if (request.server_assignor) profile.assignor = request.server_assignor;
+  if (bug(bugs::assignor_change_ignored) && !joins) profile.assignor = known->profile.assignor;
   if (request.rebalance_timeout_ms >= 0)
     profile.rebalance_timeout_ms = request.rebalance_timeout_ms;
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/regex.h"
+#include "broker/catalog/bugs.h"
 #include "broker/coordinator/group/memory.h"
 #include "broker/coordinator/group/subscriptions.h"
 
@@ -149,6 +150,7 @@ Outcome<Subscriptions::Match> Subscriptions::match(GroupContext& context, const 
   }
   pattern.matched = {std::move(found), pattern.topics_as_of, context.step.wall_ms};
   context.write(RecordType::pattern, text, *pattern.matched);
+  if (bug(bugs::kafka_21409) && pattern.matched->topics.empty()) return Match::unchanged;
   return Match::changed;
 }
 
@@ -205,6 +207,10 @@ std::set<std::string> Subscriptions::topics() const {
       topics.insert(pattern.matched->topics.begin(), pattern.matched->topics.end());
   }
   return topics;
+}
+
+bool Subscriptions::awaits_match(const Subscription& subscription) const {
+  return !subscription.pattern.empty() && !patterns_.at(subscription.pattern).matched;
 }
 
 bool Subscriptions::excludes(const Subscription& subscription, const std::string& topic) const {

@@ -68,6 +68,8 @@ class Subscriptions {
   /// Returns whether the subscription certainly lacks `topic`. That is not known while its pattern
   /// is matched for the first time.
   bool excludes(const Subscription& subscription, const std::string& topic) const;
+  /// Returns whether the subscription has a pattern whose topics are not known yet.
+  bool awaits_match(const Subscription& subscription) const;
   void add_records(const std::string& group_id, std::vector<Record>& records) const;
   std::size_t bytes() const { return bytes_; }
   /// Returns the additional memory that would be needed if each member had its own copy of its

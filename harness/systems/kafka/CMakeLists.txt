@@ -7,7 +7,8 @@ faultline_component(kafka
     spec/setting_*.cc spec/shrinking.cc shares/share_setup.cc shares/share_observer.cc
     omissions.cc missing_work.cc workloads/admins.cc workloads/consumers.cc workloads/groups.cc
     workloads/producers.cc workloads/share_groups.cc workloads/timed_actions.cc error_*.cc
-    spec/size_checks.cc workloads/final_checks.cc
+    spec/size_checks.cc workloads/final_checks.cc workloads/group_watch.cc
+    clients/member_changes.cc
   ALONE scripts/files.cc
   DEPS harness invariants log_checker share_checker protocol client config
     reports checkers programs

@@ -121,6 +121,8 @@ inline constexpr checkers::RuleSet epoch_ends{"lookups of the ends of leader epo
 inline constexpr checkers::RuleSet follower_reads{"records read from followers",
                                                   {wrong_follower_read}};
 inline constexpr checkers::RuleSet settings{"settings that were read back", {wrong_setting}};
+inline constexpr checkers::RuleSet settled_groups{"assignments of groups whose members change",
+                                                  {wrong_assignment}};
 inline constexpr checkers::RuleSet responses{"responses in conformance tests", {wrong_response}};
 inline constexpr checkers::RuleSet waits{"waits in conformance tests", {never_happened}};
 inline constexpr checkers::RuleSet disks{"disks searched for files that were to be removed",
@@ -180,6 +182,7 @@ inline constexpr std::array all{&views,
                                 &epoch_ends,
                                 &follower_reads,
                                 &settings,
+                                &settled_groups,
                                 &properties,
                                 &healed_clusters};
 

@@ -25,9 +25,8 @@ bool refuses_admission(ErrorCode code) {
          code == ErrorCode::inconsistent_group_protocol || code == ErrorCode::group_id_not_found;
 }
 
-// The first member subscribes to all topics, so that the group must consume all of them. The other
-// members keep their subscriptions across restarts, because a classic group does not notice when a
-// static member returns with a different subscription.
+// The first member subscribes to all topics, so that the group must consume all of them. Unless the
+// table has `changes`, the other members keep their subscriptions across restarts.
 std::vector<std::string> sample_topics(const WorkloadState& state, const Members& spec,
                                        const MemberLife& life) {
   std::vector<std::string> topics = topics_read_by(state.scenario, spec);
@@ -93,11 +92,15 @@ Member::Member(Env& env, WorkloadState& state, const Members& spec, const Client
   if (life.process.has_value()) record_rebalance({}, -1);
   if (!life.process && !reads_committed()) state.processes.note_read_uncommitted(process_);
   life.process = process_;
+  if (life.roster != nullptr)
+    changes_.emplace(state, spec, *life.roster, life.node, topics_, stream("changes"),
+                     life.steps != nullptr);
 }
 
 bool Member::is_done() const {
-  return cancelled_ || state_.is_closing(life_.node) ||
-         (state_.stopping && state_.groups.required.at(spec_.name).empty());
+  if (cancelled_ || state_.is_closing(life_.node)) return true;
+  return state_.stopping && state_.groups.required.at(spec_.name).empty() &&
+         (!changes_ || changes_->is_judged());
 }
 
 void Member::run(const Work& work) {
@@ -108,11 +111,23 @@ void Member::run(const Work& work) {
 }
 
 client::ClientResult<> Member::stay(const Work& work, const std::function<void()>& inside) {
-  record_subscription(state_.partitions_of(topics_));
   client::ClientResult<> left = keep_membership(work, inside);
   consumer_ = nullptr;
+  if (changes_) changes_->leave();
   record_subscription({});
   return left;
+}
+
+void Member::subscribe(MemberChoice choice) {
+  ENSURE(changes_.has_value());
+  if (!choice.assignor) choice.assignor = changes_->choice().assignor;
+  follow(changes_->choose(std::move(choice)));
+}
+
+void Member::follow(std::optional<client::Subscription> changed) {
+  if (!changed) return;
+  record_subscription(changes_->topics());
+  consumer_->subscribe(std::move(*changed));
 }
 
 client::ConsumerConfig Member::consumer_config() const {
@@ -153,10 +168,7 @@ client::GroupConfig Member::sample_config() {
 
   if (sampled != GroupProtocol::consumer) return config;
   if (spec_.assignor == Assignor::range) config.assignor = "range";
-  if (!spec_.regex) return config;
-  std::string& pattern = config.pattern.emplace();
-  for (const std::string& topic : std::exchange(config.topics, {}))
-    pattern += (pattern.empty() ? "\\Q" : "|\\Q") + topic + "\\E";
+  if (spec_.regex) config.pattern = pattern_of(std::exchange(config.topics, {}));
   return config;
 }
 
@@ -168,9 +180,13 @@ client::ClientResult<> Member::keep_membership(const Work& work,
       .before_revoking = work.before_revoking,
       .after_change = [this] { record_owned(); },
   };
-  client::GroupConsumer consumer(env_, consumer_config(), sample_config(), hooks,
+  const client::GroupConfig config = sample_config();
+  if (!changes_) record_subscription(topics_);
+  client::GroupConsumer consumer(env_, consumer_config(), config, hooks,
                                  "member-" + std::to_string(joins_++));
   consumer_ = &consumer;
+  // The consumer has sent nothing yet.
+  if (changes_) follow(changes_->join(static_cast<GroupProtocol>(config.protocol)));
   consumer.reader().on_jump_to_end(std::bind_front(&Member::record_reset, this));
   TaskGroup beside(env_.tasks);
   if (work.beside) beside.spawn("load.beside", work.beside);
@@ -185,7 +201,9 @@ void Member::consume(const Work& work) {
   const Time leaves =
       spec_.stay ? after(env_.clock.now(), stays_.between(spec_.stay->low, spec_.stay->high))
                  : no_deadline;
-  while (!is_done() && (state_.stopping || env_.clock.now() < leaves)) {
+  const auto must_stay = [this] { return state_.stopping || (changes_ && !changes_->may_leave()); };
+  while (!is_done() && (must_stay() || env_.clock.now() < leaves)) {
+    if (changes_) follow(changes_->next(consumer_->is_joined()));
     const Time asked = state_.now();
     const auto records = poll(can_pay() ? Duration{} : member_fetch_wait);
     if (!records) {
@@ -344,9 +362,12 @@ std::string Member::note(const client::ClientResult<>& result) {
   return text;
 }
 
-void Member::record_subscription(const std::vector<TopicPartition>& partitions) {
-  const std::vector<checkers::LogRecord> listed =
-      state_.listed({partitions.begin(), partitions.end()});
+void Member::record_subscription(const std::vector<std::string>& topics) {
+  std::vector<checkers::LogRecord> listed;
+  if (!topics.empty()) {
+    const std::vector<TopicPartition>& partitions = state_.partitions_of(topics);
+    listed = state_.listed({partitions.begin(), partitions.end()});
+  }
   state_.recorder.set_group(state_.record_positioning(OperationKind::subscribe, process_, listed),
                             spec_.name);
 }
@@ -360,6 +381,7 @@ void Member::record_rebalance(const client::PartitionSet& owned, std::int32_t ne
 
 void Member::record_owned() {
   record_rebalance(consumer_->owned(), generation());
+  if (changes_) changes_->note_owned(consumer_->owned());
   if (!state_.stopping && !consumer_->owned().empty()) ++life_.assignments;
 }
 

@@ -8,10 +8,12 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "broker/client/consumer/group_consumer.h"
+#include "harness/systems/kafka/clients/member_changes.h"
 #include "harness/systems/kafka/clients/member_life.h"
 #include "harness/systems/kafka/clients/workload_state.h"
 #include "harness/systems/kafka/spec/like.h"
@@ -60,6 +62,10 @@ class Member {
   /// Joins the group, calls `inside`, and leaves. Returns: whether the coordinator knows that.
   client::ClientResult<> stay(const Work& work, const std::function<void()>& inside);
 
+  /// Changes the subscription now, or for the next join. An unset assignor stays as it is.
+  /// Requires: the table has `changes`.
+  void subscribe(MemberChoice choice);
+
   // `inside` and the callbacks of Work use the following functions.
 
   /// Polls and processes records at the pace of the table, until it is time to leave.
@@ -104,9 +110,10 @@ class Member {
   void recover(const client::PartitionError& failed);
   void record_reset(const TopicPartition& partition, std::int64_t from, std::int64_t to);
   void note_catching_up(const std::vector<client::ConsumerRecord>& records, Time since);
+  void follow(std::optional<client::Subscription> changed);
   void record_owned();
-  /// An empty list records that the member leaves its group.
-  void record_subscription(const std::vector<TopicPartition>& partitions);
+  /// An empty list records that the member leaves its group, or that its pattern matches nothing.
+  void record_subscription(const std::vector<std::string>& topics);
   void record_rebalance(const client::PartitionSet& owned, std::int32_t new_generation);
 
   // These members never change.
@@ -122,6 +129,7 @@ class Member {
   client::GroupConsumer* consumer_ = nullptr;  // It is null while the member is not in the group.
   RandomStream pauses_;
   RandomStream stays_;
+  std::optional<MemberChanges> changes_;
   std::uint64_t joins_ = 0;
   bool cancelled_ = false;
 };

@@ -7,6 +7,7 @@
 
 namespace faultline::harness {
 
+struct GroupRoster;
 class StepInbox;
 
 struct MemberLife {
@@ -24,7 +25,8 @@ struct MemberLife {
   std::uint64_t assignments = 0;
   std::uint64_t commits = 0;
   std::uint64_t transactions = 0;
-  StepInbox* steps = nullptr;  // If it is set, the node does only what steps tell it.
+  StepInbox* steps = nullptr;     // If it is set, the node does only what steps tell it.
+  GroupRoster* roster = nullptr;  // It is set if the member's table has `changes`.
 };
 
 }  // namespace faultline::harness

@@ -14,6 +14,7 @@
 
 namespace faultline::harness {
 
+struct GroupRoster;
 class StepInbox;
 
 /// The state of a member's node that survives its restarts.
@@ -24,6 +25,7 @@ struct ShareMemberLife {
   std::size_t first_request = 0;          // No earlier request of the history is of that process.
   std::uint64_t accepted = 0;             // The records that it has accepted before the healing.
   StepInbox* steps = nullptr;             // If it is set, the node does only what steps tell it.
+  GroupRoster* roster = nullptr;          // It is set if the member's table has `changes`.
 };
 
 class ShareLedger {

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "broker/client/consumer/share_consumer.h"
+#include "harness/systems/kafka/clients/member_changes.h"
 #include "harness/systems/kafka/shares/share_ledger.h"
 #include "harness/systems/kafka/shares/share_load.h"
 #include "harness/systems/kafka/spec/like.h"
@@ -55,6 +56,10 @@ class ShareMemberLoad {
     life.process = process_;
     life.first_request = ledger.history().requests.size();
     if (life.steps != nullptr) steps_.emplace(env.clock, state, ledger, life);
+    if (life.roster != nullptr)
+      changes_.emplace(state, spec_, *life.roster, node_, topics_read_by(state.scenario, spec_),
+                       state.client_source(node_).child(name_).stream("changes"),
+                       life.steps != nullptr);
   }
 
   Result<> run() {
@@ -92,7 +97,8 @@ class ShareMemberLoad {
     config.cluster = state_.application_config(node_, times_.request);
     config.cluster.metadata_age_max = times_.metadata_age;
     config.group_id = spec_.name;
-    config.topics = topics_read_by(state_.scenario, spec_);
+    config.topics = changes_ ? changes_->join(GroupProtocol::classic).topics
+                             : topics_read_by(state_.scenario, spec_);
     has_record_limit_ = random_.chance(spec_.record_limit);
     if (has_record_limit_) config.acquire_mode = protocol::ShareAcquireMode::record_limit;
     config.fetch_wait_max = share_fetch_wait;
@@ -116,6 +122,7 @@ class ShareMemberLoad {
     const client::ClientResult<> closed =
         consumer.close(within(times_.request + 2 * share_fetch_wait));
     if (steps_) steps_->note_left(closed);
+    if (changes_) changes_->leave();
     return {};
   }
 
@@ -124,10 +131,12 @@ class ShareMemberLoad {
         spec_.stay ? within(random_.between(spec_.stay->low, spec_.stay->high)) : no_deadline;
     const auto stays = [&] {
       if (is_done() || ledger_.must_be_empty()) return false;
-      return state_.stopping || env_.clock.now() < leave_at;
+      return state_.stopping || env_.clock.now() < leave_at || (changes_ && !changes_->may_leave());
     };
 
     while (stays()) {
+      if (auto changed = changes_ ? changes_->next(/*is_joined=*/true) : std::nullopt)
+        consumer.subscribe(std::move(changed->topics));
       const auto batch = static_cast<std::int32_t>(spec_.batch);
       auto polled = consumer.poll(share_fetch_wait, state_.stopping ? draining_records : batch);
       if (!polled) state_.check_coordinator_error(node_, polled.error());
@@ -246,6 +255,7 @@ class ShareMemberLoad {
   // These members change, and exist only in memory.
   RandomStream random_;
   std::optional<ShareSteps> steps_;
+  std::optional<MemberChanges> changes_;
   std::string member_id_;
   bool has_record_limit_ = false;
   std::map<std::int32_t, std::size_t> in_flight_;  // The index of the last request to each broker.

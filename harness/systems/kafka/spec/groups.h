@@ -18,6 +18,7 @@ struct Scenario;
 
 enum class GroupProtocol : std::uint8_t { classic, cooperative, consumer };
 enum class Assignor : std::uint8_t { uniform, range };
+enum class MemberChange : std::uint8_t { topics, pattern, assignor };
 enum class StartAt : std::uint8_t { earliest, latest };
 enum class Isolation : std::uint8_t { read_uncommitted, read_committed };  // isolation.level
 
@@ -48,9 +49,12 @@ struct Members {
   Assignor assignor = Assignor::uniform;  // The assignor under the consumer protocol.
   /// Whether members subscribe by a regular expression under the consumer protocol.
   bool regex = false;
-  Range<Duration> every{10ms, 100ms};  // The time between polls.
-  Range<Duration> work{1ms, 20ms};     // The time to process the records of a poll.
-  std::int64_t batch = 20;             // The maximum number of records per poll.
+  /// What members change while they live, and when they return. Pipelines change nothing.
+  std::vector<MemberChange> changes{};
+  Range<Duration> change_every{1s, 5s};  // The time between two changes of one member.
+  Range<Duration> every{10ms, 100ms};    // The time between polls.
+  Range<Duration> work{1ms, 20ms};       // The time to process the records of a poll.
+  std::int64_t batch = 20;               // The maximum number of records per poll.
   /// The time until a member leaves. If this is unset, members never leave.
   std::optional<Range<Duration>> stay;
   /// The time until a member rejoins after leaving or being fenced.

@@ -36,6 +36,16 @@ void vary_admin(const Admin& original, Admin& admin, RandomStream& random) {
     admin.actions.erase(admin.actions.begin() + random.between(0, std::ssize(admin.actions) - 1));
 }
 
+// A member that changes only one thing repeats that change, with no other one in between.
+void vary_changes(const Members& original, Members& members, RandomStream& random) {
+  if (original.changes.empty()) return;
+  members.change_every = varied_pauses(original.change_every, 2, random);
+  members.changes = original.changes;
+  while (members.changes.size() > 1 && random.chance({1, 3}))
+    members.changes.erase(members.changes.begin() +
+                          random.between(0, std::ssize(members.changes) - 1));
+}
+
 // Adapts a fault's target role to the first topic, group or pipeline of `scenario`. A coordinator
 // role without a counterpart stays unchanged, so the fault has no target.
 std::string same_role_in(const Scenario& scenario, const std::string& node) {
@@ -86,9 +96,13 @@ void KafkaSystem::vary_workload(const Scenario& profile, Scenario& sampled,
   for (Group& client : spec.groups) {
     if (const auto stay = original_of(client, original.groups).stay)
       client.stay = varied_pauses(*stay, 1, random);
+    if (!follows_steps(profile, client.name))
+      vary_changes(original_of(client, original.groups), client, random);
   }
-  for (ShareGroup& client : spec.share_groups)
+  for (ShareGroup& client : spec.share_groups) {
     client.work = varied_pauses(original_of(client, original.share_groups).work, 2, random);
+    vary_changes(original_of(client, original.share_groups), client, random);
+  }
 
   // A uniform sample almost never has the ends of a range, where most guards are.
   for (const auto& [key, knob] : original.knobs) {

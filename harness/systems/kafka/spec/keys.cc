@@ -45,6 +45,13 @@ static EnumNames<ClientLibrary> names_of(ClientLibrary) {
   return names;
 }
 
+static EnumNames<MemberChange> names_of(MemberChange) {
+  using enum MemberChange;
+  static constexpr auto names = std::to_array<std::pair<MemberChange, std::string_view>>(
+      {{topics, "topics"}, {pattern, "pattern"}, {assignor, "assignor"}});
+  return names;
+}
+
 static EnumNames<CommitMode> names_of(CommitMode) {
   using enum CommitMode;
   static constexpr auto names = std::to_array<std::pair<CommitMode, std::string_view>>(
@@ -66,7 +73,7 @@ static EnumNames<GroupProtocol> names_of(GroupProtocol) {
   return names;
 }
 
-static EnumNames<Assignor> names_of(Assignor) {
+EnumNames<Assignor> names_of(Assignor) {
   using enum Assignor;
   static constexpr auto names = std::to_array<std::pair<Assignor, std::string_view>>(
       {{uniform, "uniform"}, {range, "range"}});
@@ -244,6 +251,8 @@ static void describe_members(Fields& fields, Members& members) {
 
 static void describe(Fields& fields, Group& group) {
   describe_members(fields, group);
+  fields.add("changes", group.changes);
+  fields.add("change_every", group.change_every, at_least_one);
   fields.add("commit", group.commit);
   fields.add("commit_every", group.commit_every);
 }
@@ -268,6 +277,8 @@ static void describe(Fields& fields, ShareGroup& group) {
   fields.add("batch", group.batch, {.min = 1, .max = 10'000});
   fields.add("stay", group.stay, at_least_one);
   fields.add("away", group.away, at_least_one);
+  fields.add("changes", group.changes);
+  fields.add("change_every", group.change_every, at_least_one);
   fields.add("session_timeout", group.session_timeout, {.min = wire_time.min, .fixed = true});
   fields.add("heartbeat", group.heartbeat, {.min = wire_time.min, .fixed = true});
   fields.add("reset", group.reset);

@@ -279,6 +279,7 @@ struct KafkaSpec {
 void describe(Fields& fields, KafkaSpec& spec);
 EnumNames<Like> names_of(Like);
 EnumNames<Codec> names_of(Codec);
+EnumNames<Assignor> names_of(Assignor);
 EnumNames<Isolation> names_of(Isolation);
 EnumNames<AdminAction> names_of(AdminAction);
 EnumNames<ActionKind> names_of(ActionKind);

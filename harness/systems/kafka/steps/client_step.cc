@@ -48,6 +48,11 @@ void describe(Fields& fields, ClientStep& step) {
     fields.add("type", step.type);
     fields.add("values", step.values);
   }
+  if (operation == subscribe) {
+    fields.add("topics", step.topics, required);
+    fields.add("regex", step.regex);
+    fields.add("assignor", step.assignor);
+  }
   fields.add("timeout", step.timeout, longest_time);
 }
 
@@ -91,6 +96,11 @@ std::span<const StepKind> client_step_kinds() {
                         "A member joins its group, unless it is in it. From then on it follows "
                         "rebalances, but it neither polls nor commits by itself."),
       client_kind<leave>("leave", "A member leaves its group, without a commit."),
+      client_kind<subscribe>(
+          "subscribe",
+          "A member of a group with `changes` asks for other `topics`, by a pattern with `regex`, "
+          "and for another `assignor`. It does not wait for the rebalance. A member that is not "
+          "in its group does so when it joins."),
       client_kind<assignment>("assignment",
                               "Returns the `partitions` that a member believes it owns."),
       client_kind<commit_offsets>(

@@ -27,6 +27,7 @@ enum class ClientOperation : std::uint8_t {
   commit_offsets,
   fetch_offsets,
   acknowledge,
+  subscribe,
 };
 
 enum class Acknowledging : std::uint8_t { accept, release, reject };
@@ -53,6 +54,9 @@ struct ClientStep {
   Duration wait = 1s;
   /// It exceeds the clients' own timeouts under like = "faultline", so that they decide first.
   Duration timeout = 10s;
+  std::vector<std::string> topics{};
+  bool regex = false;
+  std::optional<Assignor> assignor{};
 };
 
 void describe(Fields& fields, ClientStep& step);

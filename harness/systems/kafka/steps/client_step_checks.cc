@@ -34,6 +34,9 @@ Ability ability_for(ClientOperation operation, const StepClient& client) {
               client.group != nullptr || client.share_group != nullptr};
     case assignment:
     case commit_offsets: return {"a member of a [[group]]", client.group != nullptr};
+    case subscribe:
+      return {"a member of a [[group]] with 'changes'",
+              client.group != nullptr && !client.group->changes.empty()};
     case acknowledge: return {"a member of a [[share_group]]", client.share_group != nullptr};
     case read:
     case fetch_offsets: break;
@@ -55,6 +58,7 @@ class ClientStepChecker {
 
     const std::optional<StepClient> client = check_client("client", step_.client, operation);
     if (operation == send_offsets) check_client("member", step_.member, commit_offsets);
+    if (client && operation == subscribe) check_subscription(*client->group);
     if (client && operation == seek) check_partition(client->consumer->topics);
     if (client && operation == send) check_partition(client->producer->topics);
     if (operation == send && spec_.liveness.write_stall)
@@ -115,6 +119,19 @@ class ClientStepChecker {
     if (step_.partition >= topic->partitions.high)
       complain("partition", fmt::format("expected at most {}, the last partition of '{}'",
                                         topic->partitions.high - 1, step_.topic));
+  }
+
+  void check_subscription(const Group& group) {
+    const std::vector<std::string> topics = topics_read_by(scenario_, group);
+    const std::vector<std::string_view> known(topics.begin(), topics.end());
+    for (const std::string& topic : step_.topics) {
+      if (std::ranges::count(known, topic) == 0)
+        complain("topics", unknown_word("topic of the group", topic, known));
+    }
+    if (step_.topics.empty() && !step_.regex)
+      complain("topics", "expected at least one, or regex = true for a pattern that matches none");
+    if (step_.regex && group.protocols != std::vector{GroupProtocol::consumer})
+      complain("regex", "this needs a group with protocols = [\"consumer\"]");
   }
 
   void check_group() {

@@ -8,6 +8,15 @@
 namespace faultline::harness {
 namespace {
 
+void perform_subscribe(Member& member, PostedStep& posted) {
+  using enum MemberChoice::Form;
+  posted.may_have_effect();
+  member.subscribe({.topics = posted.step.topics,
+                    .form = posted.step.regex ? pattern : list,
+                    .assignor = posted.step.assignor});
+  posted.succeed();
+}
+
 // One membership, from the step `join` to its end.
 class SteppedMembership {
  public:
@@ -70,6 +79,10 @@ class SteppedMembership {
       posted.succeed(partitions_value(member_.consumer().owned()));
       return {};
     }
+    if (operation == ClientOperation::subscribe) {
+      perform_subscribe(member_, posted);
+      return {};
+    }
     if (operation == ClientOperation::commit_offsets && positions.empty()) {
       posted.fail("the member has no position");
       return {};
@@ -121,6 +134,8 @@ void perform_member_steps(Env& env, WorkloadState& state, Member& member, const 
       SteppedMembership(env.clock, state, member, inbox, *posted).run(work);
     } else if (posted->step.operation == ClientOperation::assignment) {
       posted->succeed(partitions_value({}));
+    } else if (posted->step.operation == ClientOperation::subscribe) {
+      perform_subscribe(member, *posted);
     } else {
       posted->fail("the member is not in its group");
     }

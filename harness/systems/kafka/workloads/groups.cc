@@ -14,6 +14,7 @@
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/tolerance.h"
 #include "harness/systems/kafka/steps/stepped_clients.h"
+#include "harness/systems/kafka/workloads/group_watch.h"
 #include "harness/systems/kafka/workloads/needed_requests.h"
 #include "harness/systems/kafka/workloads/recent_work.h"
 #include "harness/systems/kafka/workloads/scenario_clients.h"
@@ -26,7 +27,12 @@ namespace {
 class GroupsWorkload final : public Workload {
  public:
   explicit GroupsWorkload(ScenarioClients& clients) : Workload(clients) {
-    for (const Group& table : groups_) clients.add_members(table, lives_, run_group_member);
+    for (const Group& table : groups_) {
+      clients.add_members(table, lives_, run_group_member);
+      GroupRoster* const roster = watches_.add(table);
+      for (std::int64_t i = 0; i < table.count; ++i)
+        lives_.at(ScenarioClients::node_name(table.name, i)).roster = roster;
+    }
     for (const Pipeline& table : pipelines_)
       clients.add_members(table, lives_, run_pipeline_member);
   }
@@ -35,6 +41,7 @@ class GroupsWorkload final : public Workload {
     using enum protocol::ApiKey;
     const auto add_group = [&](const std::string& client, const Members& members) {
       needed.add(client, {find_coordinator, offset_commit, offset_fetch});
+      if (!members.changes.empty()) needed.add(client, {describe_groups});
       if (listed_protocols(state_, members).empty())
         needed.add(client, {first_request_of(members.protocols.front())});
     };
@@ -45,8 +52,10 @@ class GroupsWorkload final : public Workload {
     }
   }
 
+  void start() override { watches_.start(); }
+
   bool has_recovered(const RecentWork& work) const override {
-    return work.committing_groups() == groups_.size() + pipelines_.size();
+    return work.committing_groups() == groups_.size() + pipelines_.size() && watches_.are_settled();
   }
 
   void stop() override {
@@ -74,7 +83,10 @@ class GroupsWorkload final : public Workload {
     }
   }
 
-  LivenessFailure missing_progress() const override { return state_.groups.missing_progress(); }
+  LivenessFailure missing_progress() const override {
+    const LivenessFailure undescribed = watches_.missing_progress();
+    return undescribed.empty() ? state_.groups.missing_progress() : undescribed;
+  }
 
   void check(OmissionList& omissions) override {
     for (const Group& group : omissions.stated().groups)
@@ -150,6 +162,7 @@ class GroupsWorkload final : public Workload {
   const std::vector<Group>& groups_ = state_.spec.groups;
   const std::vector<Pipeline>& pipelines_ = state_.spec.pipelines;
   std::map<std::string, MemberLife> lives_;
+  GroupWatches watches_{state_};
 };
 
 }  // namespace

@@ -16,6 +16,7 @@
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/tolerance.h"
 #include "harness/systems/kafka/steps/stepped_clients.h"
+#include "harness/systems/kafka/workloads/group_watch.h"
 #include "harness/systems/kafka/workloads/needed_requests.h"
 #include "harness/systems/kafka/workloads/retrying_admin.h"
 #include "harness/systems/kafka/workloads/scenario_clients.h"
@@ -33,8 +34,9 @@ class ShareGroupsWorkload final : public Workload {
     history.view_lag = state_.traits.has_known_timers ? 100ms : 1000ms;
     for (const ShareGroup& table : state_.spec.share_groups) {
       ShareLedger& ledger = ledgers_.emplace_back(state_, table);
+      GroupRoster* const roster = watches_.add(table);
       for (std::int64_t i = 0; i < table.count; ++i)
-        add_member(ledger, ScenarioClients::node_name(table.name, i));
+        add_member(ledger, roster, ScenarioClients::node_name(table.name, i));
     }
     observer_ = state_.run.add_node(std::string(share_observer_name), [this](Env& env) {
       run_share_observer(env, state_, ledgers_);
@@ -58,7 +60,10 @@ class ShareGroupsWorkload final : public Workload {
 
   void start() override {
     if (observer_ != sim::no_node) state_.world.restart(observer_, Duration{});
+    watches_.start();
   }
+
+  bool has_recovered(const RecentWork& /*work*/) const override { return watches_.are_settled(); }
 
   void before_end(const std::string& node) override { note_fault(node, Event::crashed); }
   void on_pause(const std::string& node, bool is_paused) override {
@@ -86,6 +91,7 @@ class ShareGroupsWorkload final : public Workload {
   std::optional<Time> finish(Time deadline) override {
     state_.recorder.shares().timer_percent = shortest_timer_percent(state_.scenario);
     if (ledgers_.empty()) return deadline;
+    if (!await_watches(deadline)) return std::nullopt;
     Duration longest{};
     for (ShareLedger& ledger : ledgers_) {
       if (ledger.phase() == ShareLedger::Phase::working) ledger.enter(ShareLedger::Phase::draining);
@@ -127,6 +133,7 @@ class ShareGroupsWorkload final : public Workload {
   }
 
   LivenessFailure missing_progress() const override {
+    if (!watches_.are_judged()) return watches_.missing_progress();
     std::map<std::string, std::string> last_errors;
     for (const ShareLedger& ledger : ledgers_) {
       if (ledger.phase() == ShareLedger::Phase::draining)
@@ -163,10 +170,25 @@ class ShareGroupsWorkload final : public Workload {
     sim::NodeId node = sim::no_node;
   };
 
-  void add_member(ShareLedger& ledger, const std::string& name) {
+  // A group drains only after its watch has ended, because its members then take all topics. The
+  // time of that wait is added to `deadline`.
+  bool await_watches(Time& deadline) {
+    if (watches_.are_judged()) return true;
+    const Duration before = state_.groups.catching_up_time();
+    const auto extended = [&] {
+      return after(deadline, state_.groups.catching_up_time() - before);
+    };
+    state_.run.wait_until([&] { return watches_.are_judged() || state_.now() >= extended(); },
+                          no_deadline);
+    deadline = extended();
+    return watches_.are_judged();
+  }
+
+  void add_member(ShareLedger& ledger, GroupRoster* roster, const std::string& name) {
     // A member sends no record. But the ids of later senders are in the records of saved seeds.
     clients_.new_sender();
-    MemberNode& member = members_[name] = {.ledger = &ledger, .life = {.node = name}};
+    MemberNode& member =
+        members_[name] = {.ledger = &ledger, .life = {.node = name, .roster = roster}};
     member.life.steps = clients_.add_inbox(name);
     member.node = clients_.add_member(name, [this, &member](Env& env) {
       run_share_member(env, state_, *member.ledger, member.life);
@@ -210,6 +232,7 @@ class ShareGroupsWorkload final : public Workload {
   std::deque<ShareLedger> ledgers_;  // In the order of the scenario's tables.
   std::map<std::string, MemberNode> members_;
   sim::NodeId observer_ = sim::no_node;
+  GroupWatches watches_{state_};
 };
 
 }  // namespace

@@ -30,8 +30,17 @@ class TimedHistory {
   void wait(Duration time) { now_ += time; }
 
   void join(std::int32_t process, std::int32_t generation) {
-    const std::vector<LogRecord> all{record(no_offset)};
+    subscribe(process, {"t-0"});
+    assign(process, generation);
+  }
+  void subscribe(std::int32_t process, const std::vector<std::string>& partitions) {
+    std::vector<LogRecord> all;
+    for (const std::string& name : partitions)
+      all.push_back({recorder_.partition(name), no_offset});
     finish(recorder_.invoke_positioning(OperationKind::subscribe, process, now_, all), -1);
+  }
+  void assign(std::int32_t process, std::int32_t generation) {
+    const std::vector<LogRecord> all{record(no_offset)};
     const OperationId id = recorder_.invoke_listing(OperationKind::rebalance, process, now_);
     recorder_.set_group(id, "g", generation);
     recorder_.complete_listing(id, now_, Outcome::ok, all);
@@ -183,6 +192,28 @@ TEST_CASE("expiry: a missing offset is excused exactly if a coordinator could ha
     CHECK(history.found(promises) == (could_expire ? "" : "lost-commit! "));
     return could_expire;
   });
+}
+
+TEST_CASE("expiry: a topic that a live member adds keeps its offsets once the member has got it") {
+  const auto found = [](const std::vector<std::string>& before, bool is_assigned) {
+    TimedHistory history;
+    history.join(1, 1);
+    history.commit(1, 1, 5);
+    history.subscribe(1, before);
+    history.subscribe(1, {"t-0", "u-0"});
+    if (is_assigned) history.assign(1, 2);
+    history.commit(1, 2, 0, /*is_empty=*/true);
+    history.wait(61s);
+    history.fetch(1, no_offset);
+    history.wait(1s);
+    history.commit(1, 2, 0, /*is_empty=*/true);
+    return history.found(with_expiries());
+  };
+
+  CHECK(found({"u-0"}, false).empty());
+  CHECK(found({"u-0"}, true) == "lost-commit! ");
+  CHECK(found({"t-0"}, false) == "lost-commit! ");
+  CHECK(found({}, false) == "lost-commit! ");
 }
 
 TEST_CASE("expiry: a pipeline may process a record again only after its offset has expired") {

@@ -158,6 +158,44 @@ TEST_CASE("client steps: members share partitions, and commit only when they are
   });
 }
 
+TEST_CASE("client steps: a member gets the topics to which it subscribes, and loses the others") {
+  const std::string protocol = GENERATE("classic", "cooperative", "consumer");
+  const std::vector<std::string> settings{"group[0].protocols=['" + protocol + "']",
+                                          "group[0].topics=['t', 'u']",
+                                          "group[0].changes=['topics']"};
+  check_valid(settings, [&](Steps steps) {
+    const auto assignment_after = [&](const std::string& subscription) {
+      steps.done("subscribe", "client='g-0', " + subscription);
+      steps.done("wait", "for='3s'");
+      return steps.text("assignment", "client='g-0'");
+    };
+    steps.done("send", "client='w', topic='t'");
+    steps.done("subscribe", "client='g-0', topics=['u']");
+    steps.done("join", "client='g-0'");
+    CHECK(steps.text("assignment", "client='g-0'") == R"(["u-0"])");
+    CHECK(assignment_after("topics=['t'], assignor='uniform'") == R"(["t-0", "t-1"])");
+    if (protocol != "consumer") return;
+    CHECK(assignment_after("topics=['u'], regex=true") == R"(["u-0"])");
+    CHECK(assignment_after("topics=['t']") == R"(["t-0", "t-1"])");
+    CHECK(assignment_after("topics=[], regex=true") == "[]");
+  });
+}
+
+TEST_CASE("client steps: changes of members that cannot apply are refused") {
+  using Catch::Matchers::Contains;
+  const std::vector<std::string> changes{"group[0].changes=['topics']"};
+  const std::string subscribe = "do='subscribe', client='g-0', ";
+  CHECK_THAT(problems_with(subscribe + "topics=['t']"), Contains("[[group]] with 'changes'"));
+  CHECK_THAT(problems_with(subscribe + "topics=['u']", changes), Contains("topic of the group"));
+  CHECK_THAT(problems_with(subscribe + "topics=[]", changes), Contains("at least one"));
+  CHECK_THAT(problems_with(subscribe + "topics=[], regex=true", changes), Contains("consumer"));
+
+  const std::string wait = "do='wait', for='1s'";
+  CHECK_THAT(problems_with(wait, {"group[0].change_every='1s'"}), Contains("needs 'changes'"));
+  CHECK_THAT(problems_with(wait, {"group[0].changes=['pattern']"}), Contains("does not name"));
+  CHECK_THAT(problems_with(wait, {"share_group[0].changes=['assignor']"}), Contains("only its"));
+}
+
 TEST_CASE("client steps: offsets in a transaction count when it commits") {
   const bool commits = GENERATE(true, false);
   check_valid({}, [&](Steps steps) {
