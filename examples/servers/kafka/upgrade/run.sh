@@ -1,11 +1,10 @@
 #!/bin/bash
-# usage: run.sh Upgrade | TwoOwners
+# usage: run.sh Upgrade | TwoOwners | Downgrade | OldPattern
 #
-# Shows a bug in Apache Kafka's upgrade of a classic group on real processes. It needs Kafka's jars
-# in $KAFKA_LIBS, Java, and the ports 19092 and 19093 of the loopback interface. Nothing of
-# Faultline takes part.
+# Shows a bug in Apache Kafka's groups on real processes. It needs Kafka's jars in $KAFKA_LIBS,
+# Java, and the ports 19092 and 19093 of the loopback interface. Nothing of Faultline takes part.
 set -euo pipefail
-program=$(dirname "$0")/${1:?expected Upgrade or TwoOwners}.java
+program=$(dirname "$0")/${1:?expected Upgrade, TwoOwners, Downgrade or OldPattern}.java
 folder=$(mktemp -d)
 trap 'kill -9 $! 2>/dev/null; wait 2>/dev/null; rm -rf "$folder"' EXIT
 java=(java -Xmx256m -XX:TieredStopAtLevel=1 -cp "$KAFKA_LIBS/*")

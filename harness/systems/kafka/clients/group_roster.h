@@ -4,7 +4,7 @@
 // A coordinator that misses a change is put right by the next rebalance, which would hide the bug.
 // So after some changes the group is *held*: no member changes anything or leaves, until the
 // group's watch (workloads/group_watch.h) has seen a right assignment. A wrong one therefore lasts
-// until the end of the workload, where it is judged.
+// until the end of the workload, where it is checked.
 #pragma once
 
 #include <cstdint>
@@ -50,7 +50,7 @@ struct GroupRoster {
   std::uint64_t changes = 0;          // Each join counts too.
   bool is_held = false;
   /// Whether the watch has ended. All members then subscribe to all topics, and catch up.
-  bool is_judged = false;
+  bool has_verdict = false;
 };
 
 }  // namespace faultline::harness

@@ -100,7 +100,7 @@ Member::Member(Env& env, WorkloadState& state, const Members& spec, const Client
 bool Member::is_done() const {
   if (cancelled_ || state_.is_closing(life_.node)) return true;
   return state_.stopping && state_.groups.required.at(spec_.name).empty() &&
-         (!changes_ || changes_->is_judged());
+         (!changes_ || changes_->has_verdict());
 }
 
 void Member::run(const Work& work) {

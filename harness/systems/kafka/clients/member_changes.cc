@@ -72,7 +72,7 @@ client::Subscription MemberChanges::join(GroupProtocol protocol) {
     // A heartbeat cannot take back its member's assignor, so only a new member goes without one.
     if (what == MemberChange::assignor && random_.chance({1, 3})) seat_.choice.assignor.reset();
   }
-  if (roster_.is_judged) choose_all_topics();
+  if (roster_.has_verdict) choose_all_topics();
   client::Subscription subscription = announce(seat_.choice);
 
   // A classic group of Apache Kafka does not rebalance when a static member returns with other
@@ -92,7 +92,7 @@ std::optional<client::Subscription> MemberChanges::next(bool is_joined) {
     if (!is_joined) return std::nullopt;
     has_provisional_topics_ = false;
     roster_.is_held = true;
-  } else if (roster_.is_judged && seat_.topics != all_topics_) {
+  } else if (roster_.has_verdict && seat_.topics != all_topics_) {
     choose_all_topics();
   } else if (samples_changes() && !roster_.is_held && state_.now() >= next_change_) {
     change(random_.pick(std::span<const MemberChange>(spec_.changes)));

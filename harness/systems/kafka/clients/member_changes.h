@@ -38,7 +38,7 @@ class MemberChanges {
   /// Returns the topics of the last subscription, also those that its pattern matches.
   const std::vector<std::string>& topics() const { return seat_.topics; }
   bool may_leave() const { return !roster_.is_held; }
-  bool is_judged() const { return roster_.is_judged; }
+  bool has_verdict() const { return roster_.has_verdict; }
 
  private:
   bool has_patterns() const { return seat_.protocol == GroupProtocol::consumer; }

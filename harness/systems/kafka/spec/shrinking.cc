@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <map>
-#include <utility>
 
 #include "checkers/rules.h"
 #include "harness/faults/words.h"
@@ -136,24 +135,6 @@ Scenario without_actions(Scenario scenario, const std::vector<bool>& out) {
   return scenario;
 }
 
-std::size_t count_changes(const Scenario& scenario) {
-  std::size_t count = 0;
-  for (const Members* group : groups_of(scenario)) count += group->changes.size();
-  return count;
-}
-
-Scenario without_changes(Scenario scenario, const std::vector<bool>& out) {
-  auto next = out.begin();
-  const auto reduce = [&](Members& group) {
-    const auto first = std::exchange(next, next + std::ssize(group.changes));
-    erase_marked(group.changes, std::vector<bool>(first, next));
-    if (group.changes.empty()) group.change_every = Members().change_every;
-  };
-  std::ranges::for_each(spec_of(scenario).groups, reduce);
-  std::ranges::for_each(spec_of(scenario).share_groups, reduce);
-  return scenario;
-}
-
 std::int64_t dedicated_controllers(const Scenario& scenario) {
   return spec_of(scenario).cluster.dedicated_controllers.high
              ? static_cast<std::int64_t>(voter_names(scenario).size())
@@ -225,7 +206,6 @@ void add_clients(std::vector<std::string>& needs, std::string_view kind,
 std::vector<Division> KafkaSystem::divisions() const {
   return {{"clients", count_clients, without_clients},
           {"actions", count_actions, without_actions},
-          {"changes of members", count_changes, without_changes},
           {"partitions", count_partitions, without_partitions},
           {"servers", count_servers, without_servers}};
 }
@@ -277,9 +257,6 @@ std::vector<std::string> KafkaSystem::needs(const Scenario& scenario) const {
   add_clients(needs, "group member", spec_of(scenario).groups);
   add_clients(needs, "pipeline member", spec_of(scenario).pipelines);
   add_clients(needs, "share group member", spec_of(scenario).share_groups);
-  for (const Members* group : groups_of(scenario)) {
-    if (!group->changes.empty()) needs.push_back("changes by the members of " + group->name);
-  }
 
   for (const Topic& topic : spec_of(scenario).topics) {
     if (topic.partitions.low > 1) {

@@ -1,5 +1,8 @@
 #include "harness/systems/kafka/workloads/group_watch.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -7,7 +10,7 @@
 
 #include "broker/client/admin/admin_groups.h"
 #include "checkers/invariants/groups/settled_group.h"
-#include "harness/scenario/text_values.h"
+#include "harness/faults/words.h"
 #include "harness/systems/kafka/spec/like.h"
 
 namespace faultline::harness {
@@ -26,7 +29,7 @@ SettledGroup::Type type_of(const client::GroupDescription& group) {
 }
 
 // A member's client id is its node. An earlier process of the node has the same one, but its
-// session ends long before the group is judged.
+// session ends long before the group is checked.
 SettledGroup::Member member_in(const client::GroupDescription& group, const std::string& node,
                                const GroupRoster::Seat& seat) {
   SettledGroup::Member member{.name = node,
@@ -69,6 +72,20 @@ client::ClientResult<SettledGroup> describe_with_members(client::Admin& admin,
   return group;
 }
 
+// Returns text such as "g-0 lists orders, returns; g-1 has a pattern for no topic (KIP-848)".
+std::string subscriptions_text(const GroupRoster& roster) {
+  std::vector<std::string> members;
+  for (const auto& [node, seat] : roster.seats) {
+    if (!seat.is_live) continue;
+    const bool has_patterns = seat.protocol == GroupProtocol::consumer;
+    const bool lists = !has_patterns || seat.choice.form == MemberChoice::Form::list;
+    members.push_back(fmt::format(
+        "{} {} {}{}{}", node, lists ? "lists" : "has a pattern for", fmt::join(seat.topics, ", "),
+        seat.topics.empty() ? "no topic" : "", has_patterns ? " (KIP-848)" : ""));
+  }
+  return fmt::format("{}", fmt::join(members, "; "));
+}
+
 // Decides when a group has had enough time after the healing.
 class SettlingTime {
  public:
@@ -76,7 +93,8 @@ class SettlingTime {
       : state_(state), table_(table), bound_(catch_up_bound(state.scenario)) {}
 
   /// Returns whether the group has its verdict, and reports `findings` if they are it.
-  bool judge(const SettledGroup& group, std::vector<checkers::Finding> findings) {
+  bool check(const SettledGroup& group, const GroupRoster& roster,
+             std::vector<checkers::Finding> findings) {
     const Time now = state_.now();
     // The bound counts from the first description, because servers may take long to start.
     if (!began_) began_ = right_at_ = now;
@@ -90,8 +108,8 @@ class SettlingTime {
     if (!has_passed && now - right_at_ < bound_) return false;
 
     for (checkers::Finding& finding : findings)
-      finding.sentence +=
-          checkers::say(", after {} without a fault or a change", format_duration(bound_));
+      finding.sentence += checkers::say(", after {} without a fault or a change. {}",
+                                        in_seconds(bound_), subscriptions_text(roster));
     state_.report(rule_sets::settled_groups, std::move(findings));
     return true;
   }
@@ -123,7 +141,7 @@ void GroupWatches::run(Env& env, Watch& watch) {
       env, state_.cluster_config(watch_node_name(watch.table), state_.own_timeout()), "watch");
   SettlingTime settling(state_, watch.table);
   GroupRoster& roster = watch.roster;
-  while (!roster.is_judged && sleep_until(after(env.clock.now(), group_watch_pause))) {
+  while (!roster.has_verdict && sleep_until(after(env.clock.now(), group_watch_pause))) {
     const std::uint64_t changes = roster.changes;
     const bool is_healed = state_.stopping;
     const auto group = describe_with_members(admin, state_, watch.table, roster);
@@ -137,19 +155,19 @@ void GroupWatches::run(Env& env, Watch& watch) {
       roster.is_held = false;
       for (auto& [node, seat] : roster.seats) seat.has_new_topics &= !seat.is_live;
     }
-    if (is_healed) roster.is_judged = settling.judge(*group, std::move(findings));
+    if (is_healed) roster.has_verdict = settling.check(*group, roster, std::move(findings));
   }
 }
 
 bool GroupWatches::are_settled() const { return std::ranges::all_of(watches_, &Watch::is_settled); }
 
-bool GroupWatches::are_judged() const {
-  return std::ranges::all_of(watches_, [](const Watch& watch) { return watch.roster.is_judged; });
+bool GroupWatches::have_verdicts() const {
+  return std::ranges::all_of(watches_, [](const Watch& watch) { return watch.roster.has_verdict; });
 }
 
 LivenessFailure GroupWatches::missing_progress() const {
   for (const Watch& watch : watches_) {
-    if (!watch.roster.is_judged && !watch.last_error.empty())
+    if (!watch.roster.has_verdict && !watch.last_error.empty())
       return {"group-description",
               "group " + watch.table.name +
                   " could not be described; the last error was: " + watch.last_error};

@@ -23,7 +23,7 @@ class GroupWatches {
   void start();
   /// Returns whether each group had a right assignment when it was last described.
   bool are_settled() const;
-  bool are_judged() const;
+  bool have_verdicts() const;
   /// Names a group that could not be described after the healing.
   LivenessFailure missing_progress() const;
 

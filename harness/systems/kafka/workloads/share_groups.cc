@@ -133,7 +133,7 @@ class ShareGroupsWorkload final : public Workload {
   }
 
   LivenessFailure missing_progress() const override {
-    if (!watches_.are_judged()) return watches_.missing_progress();
+    if (!watches_.have_verdicts()) return watches_.missing_progress();
     std::map<std::string, std::string> last_errors;
     for (const ShareLedger& ledger : ledgers_) {
       if (ledger.phase() == ShareLedger::Phase::draining)
@@ -173,15 +173,15 @@ class ShareGroupsWorkload final : public Workload {
   // A group drains only after its watch has ended, because its members then take all topics. The
   // time of that wait is added to `deadline`.
   bool await_watches(Time& deadline) {
-    if (watches_.are_judged()) return true;
+    if (watches_.have_verdicts()) return true;
     const Duration before = state_.groups.catching_up_time();
     const auto extended = [&] {
       return after(deadline, state_.groups.catching_up_time() - before);
     };
-    state_.run.wait_until([&] { return watches_.are_judged() || state_.now() >= extended(); },
+    state_.run.wait_until([&] { return watches_.have_verdicts() || state_.now() >= extended(); },
                           no_deadline);
     deadline = extended();
-    return watches_.are_judged();
+    return watches_.have_verdicts();
   }
 
   void add_member(ShareLedger& ledger, GroupRoster* roster, const std::string& name) {
