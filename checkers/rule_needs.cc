@@ -33,6 +33,7 @@ constexpr auto needs_of_rules = std::to_array<NamedNeed>({
     {anomaly::wrong_time_lookup, RuleNeed::kafka_cluster},
     {anomaly::wrong_epoch_end, RuleNeed::kafka_cluster},
     {anomaly::wrong_follower_read, RuleNeed::kafka_cluster},
+    {anomaly::unhandled_request, RuleNeed::kafka_cluster},
     {anomaly::wrong_setting, RuleNeed::kafka_cluster},
     {anomaly::wrong_assignment, RuleNeed::kafka_cluster},
     {anomaly::not_linearizable, RuleNeed::linearizability},
@@ -118,5 +119,7 @@ bool is_never_promised(std::string_view rule) {
                              anomaly::redelivered,   anomaly::share_exhausted};
   return std::ranges::contains(rules, rule);
 }
+
+bool is_self_contained(std::string_view rule) { return rule == anomaly::unhandled_request; }
 
 }  // namespace faultline::checkers

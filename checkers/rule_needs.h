@@ -49,4 +49,8 @@ bool is_of_log_history(RuleNeed need);
 /// its anomaly a failure.
 bool is_never_promised(std::string_view rule);
 
+/// Returns whether a finding of the rule has all that is needed to repeat it. Two such findings
+/// with different variants have different causes, even in one run.
+bool is_self_contained(std::string_view rule);
+
 }  // namespace faultline::checkers

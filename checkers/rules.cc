@@ -280,6 +280,9 @@ constexpr std::array built_in_rules{
          "once a group with `changes` has settled, its partitions belong to the members that "
          "subscribe to them, by an assignor that they ask for",
          "KIP-429, KIP-848, KIP-932"},
+    Rule{anomaly::unhandled_request, safety, "harness",
+         "a legal request gets a readable response, without UNKNOWN_SERVER_ERROR",
+         "Kafka protocol guide"},
     Rule{anomaly::wrong_response, safety, "harness",
          "a server refuses what the protocol forbids, and reports what it has done",
          "Kafka protocol guide; KIP-98, KIP-345, KIP-447, KIP-848, KIP-890"},

@@ -136,6 +136,7 @@ inline constexpr std::string_view wrong_follower_read = "wrong-follower-read";
 inline constexpr std::string_view wrong_setting = "wrong-setting";
 inline constexpr std::string_view wrong_assignment = "wrong-assignment";
 inline constexpr std::string_view wrong_response = "wrong-response";
+inline constexpr std::string_view unhandled_request = "unhandled-request";
 inline constexpr std::string_view never_happened = "never-happened";
 
 // Clients of a log see that records are missing or repeated.

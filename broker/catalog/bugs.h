@@ -180,6 +180,11 @@ inline constexpr Bug access_remembered{"access-remembered",
 inline constexpr Bug forwarded_as_broker{
     "forwarded-as-broker", "the controller takes a forwarded request as the broker's own",
     "the request names the client, and the controller checks its rights"};
+inline constexpr Bug kafka_21676{"kafka-21676", "a Produce without records gets no response",
+                                 "its partition gets an error"};
+inline constexpr Bug kafka_21786{
+    "kafka-21786", "Metadata fails with UNKNOWN_SERVER_ERROR for a topic without a name or an id",
+    "that topic is unknown"};
 
 /// Every constant above, in the order in which commands list them.
 inline constexpr std::array of_broker{&kip_101,
@@ -239,7 +244,9 @@ inline constexpr std::array of_broker{&kip_101,
                                       &stale_summary_trusted,
                                       &kafka_13649,
                                       &access_remembered,
-                                      &forwarded_as_broker};
+                                      &forwarded_as_broker,
+                                      &kafka_21676,
+                                      &kafka_21786};
 
 // Only an operator's procedures show the following bugs. Their scenarios are in
 // scenarios/procedures/known-bugs/.

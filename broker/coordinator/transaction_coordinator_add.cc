@@ -75,7 +75,10 @@ AdditionResult take_addition(Shard& shard, const Addition& addition) {
 /// Waits until `result` is safe to send: a success must be committed, and a fatal error needs
 /// confirmed leadership.
 Outcome<> wait_until_certain(Shard& shard, const AdditionResult& result, Time deadline) {
-  if (has_code(result, ErrorCode::none)) {
+  // As in Kafka, a request without partitions begins a transaction too.
+  const bool is_empty = std::ranges::all_of(
+      result.topic_results, [](const auto& topic) { return topic.results_by_partition.empty(); });
+  if (is_empty || has_code(result, ErrorCode::none)) {
     const transaction::TransactionMachine::Entry* entry =
         shard.machine<transaction::TransactionMachine>().find(result.transactional_id);
     // Later records belong to other transactional ids, so this request does not need to wait for

@@ -263,7 +263,7 @@ void print_hunted_cause(const harness::Cause& cause, const std::string& folder) 
       cause.profile, cause.strategy);
   for (const auto& [symptom, count] : cause.failures) fmt::print("  {:>6} x {}\n", count, symptom);
   if (!cause.folder.empty()) fmt::print("  {}/{}/scenario.toml\n", folder, cause.folder);
-  if (!cause.folder.empty() && cause.rule != harness::endless_run)
+  if (!cause.folder.empty() && harness::gets_report(cause.rule))
     fmt::print("  {}/{}/report.html\n", folder, cause.folder);
 }
 

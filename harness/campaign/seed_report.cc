@@ -79,6 +79,7 @@ std::string symptom_of(const checkers::Finding& finding, const Scenario& scenari
       finding.anomaly == checkers::anomaly::server_exception ||
       finding.anomaly == checkers::anomaly::bound_exceeded ||
       finding.anomaly == checkers::anomaly::wrong_response ||
+      finding.anomaly == checkers::anomaly::unhandled_request ||
       finding.anomaly == checkers::anomaly::never_happened;
   return is_general ? finding.anomaly + ": " + finding.variant : finding.anomaly;
 }

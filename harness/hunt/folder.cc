@@ -158,7 +158,7 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
                              hash_text(cause.symptoms.front(), failure.seed) >> 32);
   std::ranges::replace(cause.folder, '.', '-');  // See tally_from_json().
   const std::string artifact = (folder / cause.folder).string();
-  if (cause.rule == endless_run) return save_attempt(artifact + "/scenario.toml", failure);
+  if (!gets_report(cause.rule)) return save_attempt(artifact + "/scenario.toml", failure);
 
   const Failure found{
       .scenario = failure.scenario, .seed = failure.seed, .rule = cause.rule, .program = program};

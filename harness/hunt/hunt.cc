@@ -320,15 +320,22 @@ class Hunt {
   }
 
   Result<> take_failure(Strategy strategy, const Attempt& attempt, const HuntOutcome& run) {
+    TRY(take_cause(strategy, attempt, run, {run.symptoms, run.rule, run.sentence}));
+    for (const Breach& breach : run.further) TRY(take_cause(strategy, attempt, run, breach));
+    return {};
+  }
+
+  Result<> take_cause(Strategy strategy, const Attempt& attempt, const HuntOutcome& run,
+                      const Breach& breach) {
     Cause cause{
-        .symptoms = run.symptoms,
-        .rule = run.rule,
-        .sentence = run.sentence,
+        .symptoms = breach.symptoms,
+        .rule = breach.rule,
+        .sentence = breach.sentence,
         .profile = attempt.scenario.name,
         .strategy = std::string(strategy_names[static_cast<std::size_t>(strategy)]),
         .first_run = tally_.runs,
         .first_seconds = seconds(),
-        .failures = {{run.symptoms.front(), 1}},
+        .failures = {{breach.symptoms.front(), 1}},
         .folder = {},
         .impact = run.impact,
         .is_loss_tolerated = run.impact.any() && !reports::has_forbidden_loss(run.statistics)};
@@ -336,7 +343,7 @@ class Hunt {
     Result<std::string> command = std::string();
     if (tally_.lists_more_of(cause)) {
       command = options_.on_failure(attempt);
-      cause.failed_runs = {{attempt.seed, run.rule, command ? *command : ""}};
+      cause.failed_runs = {{attempt.seed, breach.rule, command ? *command : ""}};
     }
     const bool is_new = tally_.add(cause);
     if (is_new) TRY(options_.on_cause(tally_.causes.back(), attempt));

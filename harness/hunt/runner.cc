@@ -7,9 +7,11 @@
 #include <sstream>
 #include <utility>
 
+#include "checkers/rule_needs.h"
 #include "checkers/rules.h"
 #include "harness/campaign/branching.h"
 #include "harness/campaign/seed_report.h"
+#include "harness/campaign/watchdog.h"
 #include "harness/hunt/tally.h"
 #include "harness/run/coverage.h"
 #include "harness/run/run.h"
@@ -23,13 +25,17 @@ static void list_fields(const JsonFields& field, RunCost& it) {
   field("servers", it.servers)("restarts", it.restarts)("episodes", it.episodes);
 }
 
+static void list_fields(const JsonFields& field, Breach& it) {
+  field("symptoms", it.symptoms)("rule", it.rule)("sentence", it.sentence);
+}
+
 static void list_fields(const JsonFields& field, HuntOutcome& it) {
   field("cost", it.cost)("probes", it.probes)("events", it.events)("simulated_ns", it.simulated_ns);
   field("verdict", it.verdict)("undecided", it.undecided)("effective_faults", it.effective_faults);
   field("has_failed_check", it.has_failed_check);
   field("has_excused_exit", it.has_excused_exit)("refusal", it.refusal)("impact", it.impact);
   field("statistics", it.statistics)("symptoms", it.symptoms)("rule", it.rule);
-  field("sentence", it.sentence);
+  field("sentence", it.sentence)("further", it.further);
 }
 
 namespace {
@@ -97,19 +103,31 @@ std::string result_of(const harness::RunResult& result, const Coverage& coverage
   outcome.impact = result.log.impact;
   outcome.statistics = statistics_of(report, std::nullopt);
 
+  std::vector<Breach> breaches;
   for (const checkers::Finding& finding : result.findings) {
     const checkers::Severity severity = checkers::rule_of(finding.anomaly).severity;
     if (severity == checkers::Severity::unknown && outcome.undecided.empty())
       outcome.undecided = to_text(finding.sentence, result.history.names);
     if (severity == checkers::Severity::vacuous || severity == checkers::Severity::unknown)
       continue;
-    if (outcome.symptoms.empty()) {
-      outcome.rule = finding.anomaly;
-      outcome.sentence = to_text(finding.sentence, result.history.names);
-    }
     std::string symptom = hunted_symptom(finding, result.sampled);
-    if (std::ranges::count(outcome.symptoms, symptom) == 0)
-      outcome.symptoms.push_back(std::move(symptom));
+    const auto same = std::ranges::find_if(breaches, [&](const Breach& known) {
+      return checkers::is_self_contained(finding.anomaly)
+                 ? known.symptoms.front() == symptom
+                 : !checkers::is_self_contained(known.rule);
+    });
+    if (same == breaches.end()) {
+      breaches.push_back(
+          {{std::move(symptom)}, finding.anomaly, to_text(finding.sentence, result.history.names)});
+    } else if (std::ranges::count(same->symptoms, symptom) == 0) {
+      same->symptoms.push_back(std::move(symptom));
+    }
+  }
+  if (!breaches.empty()) {
+    outcome.symptoms = breaches.front().symptoms;
+    outcome.rule = breaches.front().rule;
+    outcome.sentence = breaches.front().sentence;
+    outcome.further.assign(breaches.begin() + 1, breaches.end());
   }
 
   return encode_outcome(std::move(outcome));

@@ -19,6 +19,13 @@
 
 namespace faultline::harness {
 
+/// The findings of a run that count as one cause. The members mean the same as in Cause.
+struct Breach {
+  std::vector<std::string> symptoms;
+  std::string rule;
+  std::string sentence;
+};
+
 /// The results that a hunt keeps from one run.
 struct HuntOutcome {
   /// Maps each state to the workload time, in nanoseconds, at which it was reached.
@@ -40,6 +47,7 @@ struct HuntOutcome {
   std::vector<std::string> symptoms;
   std::string rule;
   std::string sentence;
+  std::vector<Breach> further;  // The run's other causes (checkers::is_self_contained()).
 };
 
 /// The outcomes in the order of the runs. A run that was not made has nullopt.

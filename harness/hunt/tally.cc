@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/names/printable.h"
+#include "checkers/rule_needs.h"
 #include "harness/faults/words.h"
 #include "harness/run/run.h"
 #include "reports/json_fields.h"
@@ -85,6 +86,10 @@ reports::Part part_without_findings(const Tally& tally) {
 }
 
 }  // namespace
+
+bool gets_report(std::string_view rule) {
+  return rule != endless_run && !checkers::is_self_contained(rule);
+}
 
 std::string Cause::with_impact(const std::string& text) const {
   return impact.any() && !is_loss_tolerated ? impact_text(impact) + "; " + text : text;

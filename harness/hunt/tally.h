@@ -21,6 +21,10 @@ namespace faultline::harness {
 /// report, because a report needs a finished run.
 inline constexpr std::string_view endless_run = "endless-run";
 
+/// Returns false if a cause with this rule gets only its scenario: an endless run, and a finding
+/// that says itself how to repeat it.
+bool gets_report(std::string_view rule);
+
 /// A group of failures that have the same cause, as far as their findings show.
 struct Cause {
   /// The rules that the first failure broke, with causes before their consequences. For a crash,

@@ -182,9 +182,15 @@ std::string to_string(const Value& value) {
     case Kind::capture: return "?" + value.text;
     case Kind::text: break;
   }
-  const bool is_word =
-      !value.text.empty() && value.text.find_first_of(" {}[]=|") == std::string::npos;
-  return is_word ? value.text : '"' + value.text + '"';
+  std::string escaped;
+  for (const char c : value.text) {
+    const auto byte = static_cast<std::uint8_t>(c);
+    const bool is_escaped = byte < ' ' || byte == UINT8_MAX || c == '"';
+    escaped += is_escaped ? std::string{'^', static_cast<char>(byte + '@')} : std::string(1, c);
+  }
+  const bool is_word = !escaped.empty() && escaped == value.text &&
+                       escaped.find_first_of(" {}[]=|") == std::string::npos;
+  return is_word ? escaped : '"' + escaped + '"';
 }
 
 }  // namespace faultline::harness::script

@@ -255,6 +255,8 @@ void write_sized(Encoder& encoder, const WireType& type, const void* value, Form
       if (element.kind == WireKind::structure) encoder.end_element();
     }
   } else if (type.kind == WireKind::records) {
+    if (as<Records>(value).is_null()) [[unlikely]]
+      return write_length(encoder, type.kind, static_cast<std::size_t>(-1), format);
     write_length(encoder, type.kind, as<Records>(value).size(), format);
     for (const Slice& bytes : as<Records>(value).parts()) encoder.splice(bytes);
   } else {

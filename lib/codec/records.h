@@ -3,7 +3,7 @@
 // A decoded request holds one part, a piece of the frame it arrived in. A fetch response may
 // combine several batches from different buffers, so there can be any number of parts. On the wire
 // they are one run of bytes. Null and empty mean the same: null is read as empty, and empty is
-// written as empty, since clients do not accept null in a response.
+// written as empty, since clients do not accept null in a response. Only null() is written as null.
 #pragma once
 
 #include <utility>
@@ -19,6 +19,14 @@ class Records {
   Records(Slice bytes) {  // NOLINT(google-explicit-constructor): records are bytes
     append(std::move(bytes));
   }
+
+  /// Returns empty records that are written as null, for tests of a server.
+  static Records null() {
+    Records records;
+    records.parts_.emplace_back();
+    return records;
+  }
+  bool is_null() const { return size_ == 0 && !parts_.empty(); }
 
   /// Appends `bytes`. An empty Slice adds no part.
   void append(Slice bytes) {

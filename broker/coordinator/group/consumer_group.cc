@@ -104,7 +104,9 @@ Outcome<ConsumerMember*> ConsumerGroup::enrol(GroupContext& context, ConsumerMem
   fresh.target = std::move(before.target);
   fresh.holding = std::move(before.holding);
   fresh.remind_at = before.remind_at;
-  fresh.must_act_by = before.must_act_by;
+  // A member that leaves the classic protocol no longer owes a JoinGroup or a SyncGroup.
+  if (fresh.profile.classic || !fresh.holding.revoking.empty())
+    fresh.must_act_by = before.must_act_by;
 
   ConsumerMember& member = add(context, std::move(fresh), std::move(subscription));
   context.write(RecordType::member, member.id, member.value());

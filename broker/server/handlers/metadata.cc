@@ -10,6 +10,7 @@
 #include <map>
 #include <set>
 
+#include "broker/catalog/bugs.h"
 #include "broker/client/error.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/server/handlers/admin/admin_log.h"
@@ -157,6 +158,8 @@ void describe_wanted(HandlerContext context, const std::vector<MetadataRequest::
         goes_by_name(topic) ? image.topic(*topic.name) : image.topic(topic.topic_id);
     if (found != nullptr && !(goes_by_name(topic) && missing.contains(*topic.name))) {
       response.topics.push_back(describe_topic(context, *found, offline));
+    } else if (!topic.name && topic.topic_id.is_zero() && bug(bugs::kafka_21786)) {
+      response.topics.push_back(describe_missing(topic, ErrorCode::unknown_server_error));
     } else if (!goes_by_name(topic)) {
       response.topics.push_back(describe_missing(topic, ErrorCode::unknown_topic_id));
     } else if (const auto rejection = refused.find(*topic.name); rejection != refused.end()) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <span>
 
+#include "broker/catalog/bugs.h"
 #include "broker/metadata/topic_name.h"
 #include "broker/protocol/produced_batch.h"
 #include "broker/protocol/record_batch.h"
@@ -277,10 +278,18 @@ void append_all(HandlerContext context, ProduceRequest& request, protocol::Versi
   ++context.caller.produces_appended;
 }
 
+bool lacks_records(const ProduceRequest& request) {
+  return std::ranges::any_of(request.topic_data, [](const auto& topic) {
+    return std::ranges::any_of(topic.partition_data,
+                               [](const auto& partition) { return partition.records.empty(); });
+  });
+}
+
 }  // namespace
 
 Result<FinishProduce> start_produce(HandlerContext context, ProduceRequest request,
                                     protocol::Version version, MemoryCharge memory) {
+  if (bug(bugs::kafka_21676) && lacks_records(request)) TRY(sleep_until(no_deadline));
   // The pointers are shared, because std::function must be copyable, and because the queue's fiber
   // fills in what the connection's writer sends.
   auto started = std::make_shared<Started>();

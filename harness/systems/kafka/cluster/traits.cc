@@ -53,6 +53,7 @@ ClusterTraits traits_of(const Scenario& scenario, BrokersOf owner) {
 
           .has_java_clients = imitates_kafka,
           .negotiates_transaction_version = !is_visible && spec.like != Like::kafka_3,
+          .asks_controllers = is_program && imitates_kafka,
           // Kafka's consumers read from leaders, unless both sides are set up for KIP-392.
           .consumer_racks = imitates_kafka ? 0 : spec.cluster.racks.high,
           .read_back = read_back_of(is_visible, imitates_kafka),

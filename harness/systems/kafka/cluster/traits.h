@@ -58,7 +58,9 @@ struct ClusterTraits {
 
   bool has_java_clients = false;  // They have the retries and the batches of Kafka's own clients.
   bool negotiates_transaction_version = false;  // Unless the scenario states one.
-  std::int64_t consumer_racks = 0;              // With 0, consumers read from leaders only.
+  /// Whether admins may send changes to a controller (KIP-919). Ours takes them only from nodes.
+  bool asks_controllers = false;
+  std::int64_t consumer_racks = 0;  // With 0, consumers read from leaders only.
   ReadBack read_back = ReadBack::never;
   Duration final_fetch_wait{};  // The longest fetch.max.wait.ms of a final read.
   Duration end_read_pause{};    // Between two requests of the end reader to one broker.

@@ -47,8 +47,11 @@ Result<Slice> scripted_batch(const Value& batch, std::int64_t now_ms) {
   const client::BatchNumber number{batch.number_of("producer_id", protocol::no_producer_id),
                                    static_cast<std::int16_t>(batch.number_of("epoch", -1)),
                                    static_cast<std::int32_t>(batch.number_of("sequence", -1))};
-  return client::encode_batch(records, static_cast<protocol::Codec>(batch.number_of("codec", 0)),
-                              number, batch.text_of("transactional") == "true");
+  const Slice whole =
+      TRY(client::encode_batch(records, static_cast<protocol::Codec>(batch.number_of("codec", 0)),
+                               number, batch.text_of("transactional") == "true"));
+  const auto cut = static_cast<std::size_t>(batch.number_of("cut", 0));
+  return whole.part(0, whole.size() - std::min(cut, whole.size()));
 }
 
 template <class T>
@@ -74,6 +77,10 @@ Result<> fill_in(void* object, const WireType& type, const Value& value, std::in
       static_cast<Blob*>(object)->assign(value.text.begin(), value.text.end());
       break;
     case WireKind::records:
+      if (value.kind == Value::Kind::null) {
+        *static_cast<codec::Records*>(object) = codec::Records::null();
+        break;
+      }
       *static_cast<codec::Records*>(object) = value.kind == Value::Kind::record
                                                   ? TRY(scripted_batch(value, now_ms))
                                                   : Slice::copy_of(value.text);

@@ -11,6 +11,7 @@
 #include "broker/client/security.h"
 #include "harness/systems/kafka/scripts/messages.h"
 #include "harness/systems/kafka/scripts/rights.h"
+#include "harness/systems/kafka/scripts/routing.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "harness/systems/kafka/spec/server_settings.h"
 #include "runtime/sync.h"
@@ -23,28 +24,6 @@ using script::Step;
 using script::Value;
 
 constexpr Duration step_repeated_after = 25ms;
-// These lists route requests by name. A request that is not listed goes to any broker.
-constexpr std::string_view for_group_coordinator =
-    " OffsetCommit OffsetFetch OffsetDelete TxnOffsetCommit JoinGroup SyncGroup Heartbeat "
-    "LeaveGroup DescribeGroups ListGroups"
-    " DeleteGroups ConsumerGroupHeartbeat ConsumerGroupDescribe ShareGroupHeartbeat"
-    " ShareGroupDescribe DescribeShareGroupOffsets AlterShareGroupOffsets DeleteShareGroupOffsets ";
-constexpr std::string_view for_transaction_coordinator =
-    " InitProducerId AddPartitionsToTxn AddOffsetsToTxn EndTxn DescribeTransactions "
-    "ListTransactions ";
-constexpr std::string_view for_leader =
-    " Produce Fetch ListOffsets DeleteRecords OffsetForLeaderEpoch DescribeProducers "
-    "WriteTxnMarkers DescribeLogDirs ShareFetch ShareAcknowledge ";
-// A stable cluster returns these errors while it is still carrying out an earlier step. The request
-// has had no effect.
-constexpr std::string_view transient_errors =
-    " COORDINATOR_LOAD_IN_PROGRESS COORDINATOR_NOT_AVAILABLE NOT_COORDINATOR "
-    "CONCURRENT_TRANSACTIONS NOT_LEADER_OR_FOLLOWER"
-    " OFFSET_NOT_AVAILABLE LEADER_NOT_AVAILABLE REBALANCE_IN_PROGRESS ";
-
-bool is_listed(std::string_view list, const std::string& word) {
-  return list.find(" " + word + " ") != std::string_view::npos;
-}
 
 // Removes a field that is an option for the player and not part of the request. Returns its text.
 std::string take_option(Value& request, std::string_view option) {
@@ -289,16 +268,11 @@ class Player {
         break;
       }
 
-      const auto is_transient = [](const Value& error) {
-        return is_listed(transient_errors, error.text);
-      };
       const bool was_not_sent =
           !response && response.error().definite && response.error().retriable();
       unsent = was_not_sent ? std::optional(response.error()) : std::nullopt;
       if (was_disturbed(before)) return Error(Errc::cancelled);
-      if (!step.is_awaited && !was_not_sent &&
-          !(response && std::ranges::any_of(response->find("errors")->items, is_transient)))
-        break;
+      if (!step.is_awaited && !was_not_sent && !(response && has_transient_error(*response))) break;
       TRY(sleep_until(after(env_.clock.now(), step_repeated_after)));
     }
 
@@ -375,16 +349,17 @@ class Player {
 
   // --- the wire ---
 
-  ClientResult<std::int32_t> broker_for(const std::string& request, const std::string& at) {
+  ClientResult<std::int32_t> broker_for(protocol::ApiKey request, const std::string& at) {
     if (const std::optional<std::int32_t> id = integer_value<std::int32_t>(at)) return *id;
     if (sender_ == Sender::unauthenticated) return brokers_.front();
-    const bool is_of_group = is_listed(for_group_coordinator, request);
-    if (is_of_group || is_listed(for_transaction_coordinator, request)) {
+    const Recipient recipient = recipient_of(request);
+    const bool is_of_group = recipient == Recipient::group_coordinator;
+    if (is_of_group || recipient == Recipient::transaction_coordinator) {
       const auto kind =
           is_of_group ? client::CoordinatorKind::group : client::CoordinatorKind::transaction;
       return client::Coordinator(test_.cluster, kind, test_.name).find(deadline());
     }
-    if (is_listed(for_leader, request) && state_.made_topics.contains(test_.name)) {
+    if (recipient == Recipient::leader && state_.made_topics.contains(test_.name)) {
       const ClientResult<client::TopicMetadata> topic =
           test_.admin.describe_topic(test_.name, deadline());
       if (topic) return topic->partitions.at(0).leader;
@@ -417,7 +392,7 @@ class Player {
     if (const std::uint64_t count = state_.view->stability().disturbances;
         std::exchange(disturbances_, count) != count)
       connections_.clear();
-    client::Connection* const connection = TRY(connection_to(TRY(broker_for(step.verb, at))));
+    client::Connection* const connection = TRY(connection_to(TRY(broker_for(api, at))));
 
     const protocol::AnyMessage& request = protocol::request_of(api);
     const protocol::AnyMessage::Object message = TRY(message_of(request, step.request, now_ms()));

@@ -116,7 +116,8 @@ EnumNames<AdminAction> names_of(AdminAction) {
        {test_transaction, "test_transaction"},
        {test_cleanup, "test_cleanup"},
        {test_topic, "test_topic"},
-       {play_script, "play_script"}});
+       {play_script, "play_script"},
+       {odd_requests, "odd_requests"}});
   return names;
 }
 

@@ -58,8 +58,9 @@ bool any_admin_does(const Scenario& scenario, AdminAction action) {
 }
 
 bool has_conformance_tests(const Admin& admin) {
-  return std::ranges::any_of(
-      admin.actions, [](AdminAction action) { return action >= AdminAction::test_classic_group; });
+  return std::ranges::any_of(admin.actions, [](AdminAction action) {
+    return action >= AdminAction::test_classic_group && action <= AdminAction::play_script;
+  });
 }
 
 bool writes_to(const Producer& producer, std::string_view topic) {

@@ -138,7 +138,8 @@ enum class AdminAction : std::uint8_t {
   test_transaction,
   test_cleanup,
   test_topic,
-  play_script,  // Runs one test from the admin's `scripts`.
+  play_script,   // Runs one test from the admin's `scripts`.
+  odd_requests,  // One round of legal requests with odd fields (odd/odd_client.h).
 };
 
 /// `count` clients that each periodically perform one of `actions` on their own topics. Actions on

@@ -8,6 +8,7 @@
 #include "broker/client/admin/admin.h"
 #include "broker/protocol/messages/elect_leaders.h"
 #include "harness/run/client_pause.h"
+#include "harness/systems/kafka/odd/odd_client.h"
 #include "harness/systems/kafka/scripts/files.h"
 #include "harness/systems/kafka/scripts/player.h"
 #include "harness/systems/kafka/spec/like.h"
@@ -141,6 +142,8 @@ class AdminLoad {
       case AdminAction::test_transaction: return test(name_of(action), test_transaction);
       case AdminAction::test_cleanup: return test(name_of(action), test_cleanup);
       case AdminAction::test_topic: return test(name_of(action), test_topic);
+      case AdminAction::odd_requests:
+        return odd::play_round(env_, state_, node_, admin_, actions_, ledger_.odd_requests);
       case AdminAction::play_script: break;
     }
     return play(script::Test::sample(kafka_scripts(), spec_.scripts, actions_));

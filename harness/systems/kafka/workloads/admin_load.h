@@ -1,5 +1,5 @@
 // An admin client of a run. It creates, grows and deletes its own topics, changes those of the
-// scenario, and runs conformance tests.
+// scenario, runs conformance tests, and sends odd requests.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/systems/kafka/odd/ledger.h"
 #include "harness/systems/kafka/run_state.h"
 #include "harness/systems/kafka/workloads/conformance.h"
 #include "harness/systems/kafka/workloads/test_series.h"
@@ -32,6 +33,7 @@ struct AdminLedger {
   const TestSeries& series;
   std::map<std::pair<std::string, AdminAction>, Tally> tallies{};  // By the name of the table.
   std::uint32_t tests_begun = 0;
+  odd::Ledger odd_requests{};
 };
 
 /// Runs one admin node until the workload stops.

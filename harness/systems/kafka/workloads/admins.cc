@@ -44,6 +44,7 @@ class AdminsWorkload final : public Workload {
 
   // An admin picks one of its actions at random, so it only has to complete any of them.
   void check(OmissionList& omissions) override {
+    ledger_.odd_requests.report(state_.run);
     for (const Admin& admin : omissions.stated().admins) {
       const bool was_off = OmissionList::is_off(admin, state_.spec.admins);
       const bool has_acted = std::ranges::any_of(admin.actions, [&](AdminAction action) {

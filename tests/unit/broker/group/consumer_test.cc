@@ -226,6 +226,18 @@ TEST_CASE_METHOD(Rig, "migration: the policy can forbid each direction") {
   CHECK(state() == "consumer Assigning");
 }
 
+TEST_CASE_METHOD(Rig, "migration: a member that changes its protocol no longer owes a SyncGroup") {
+  Consumer first("m");
+  first.request.rebalance_timeout_ms = 60'000;
+  REQUIRE(first.beat(*this) == ErrorCode::none);
+  const protocol::JoinGroupResponse classic = joined(join());
+  REQUIRE(classic.error_code == ErrorCode::none);
+  const Beat modern{"g", classic.member_id, classic.generation_id, {}, {}, -1, {}, {}, {}, {}};
+  REQUIRE(beat(modern).error_code == ErrorCode::none);
+  pass(21s);
+  CHECK(beat(modern).error_code == ErrorCode::none);
+}
+
 TEST_CASE_METHOD(Rig, "migration: a classic member cannot sync with another protocol") {
   const std::string a = classic_pair().first;
   REQUIRE(Consumer("m").beat(*this) == ErrorCode::none);

@@ -357,6 +357,20 @@ TEST_CASE(
   });
 }
 
+TEST_CASE("transactions: one that begins without partitions is committed before the response") {
+  ClusterWorld cluster(brokers, with_one_coordinator);
+  cluster.as_client([&](Env& env) {
+    Transactor producer(env, ClusterWorld::address(1));
+    const auto log = cluster.broker(producer.node.node_id)
+                         .replicas()
+                         .partition("__transaction_state", 0)
+                         .value();
+    const std::int64_t end = log->log_end_offset();
+    CHECK(producer.add({}).empty());
+    CHECK(log->high_watermark() == end + 1);
+  });
+}
+
 TEST_CASE("transactions: a write is refused if its id is too long or no coordinator exists") {
   BrokerWorld().as_client([](Env& env) {
     RawClient client(env);
