@@ -321,21 +321,22 @@ class Hunt {
 
   Result<> take_failure(Strategy strategy, const Attempt& attempt, const HuntOutcome& run) {
     TRY(take_cause(strategy, attempt, run, {run.symptoms, run.rule, run.sentence}));
-    for (const Breach& breach : run.further) TRY(take_cause(strategy, attempt, run, breach));
+    for (const HuntViolation& violation : run.further)
+      TRY(take_cause(strategy, attempt, run, violation));
     return {};
   }
 
   Result<> take_cause(Strategy strategy, const Attempt& attempt, const HuntOutcome& run,
-                      const Breach& breach) {
+                      const HuntViolation& violation) {
     Cause cause{
-        .symptoms = breach.symptoms,
-        .rule = breach.rule,
-        .sentence = breach.sentence,
+        .symptoms = violation.symptoms,
+        .rule = violation.rule,
+        .sentence = violation.sentence,
         .profile = attempt.scenario.name,
         .strategy = std::string(strategy_names[static_cast<std::size_t>(strategy)]),
         .first_run = tally_.runs,
         .first_seconds = seconds(),
-        .failures = {{breach.symptoms.front(), 1}},
+        .failures = {{violation.symptoms.front(), 1}},
         .folder = {},
         .impact = run.impact,
         .is_loss_tolerated = run.impact.any() && !reports::has_forbidden_loss(run.statistics)};
@@ -343,7 +344,7 @@ class Hunt {
     Result<std::string> command = std::string();
     if (tally_.lists_more_of(cause)) {
       command = options_.on_failure(attempt);
-      cause.failed_runs = {{attempt.seed, breach.rule, command ? *command : ""}};
+      cause.failed_runs = {{attempt.seed, violation.rule, command ? *command : ""}};
     }
     const bool is_new = tally_.add(cause);
     if (is_new) TRY(options_.on_cause(tally_.causes.back(), attempt));

@@ -25,7 +25,7 @@ static void list_fields(const JsonFields& field, RunCost& it) {
   field("servers", it.servers)("restarts", it.restarts)("episodes", it.episodes);
 }
 
-static void list_fields(const JsonFields& field, Breach& it) {
+static void list_fields(const JsonFields& field, HuntViolation& it) {
   field("symptoms", it.symptoms)("rule", it.rule)("sentence", it.sentence);
 }
 
@@ -103,7 +103,7 @@ std::string result_of(const harness::RunResult& result, const Coverage& coverage
   outcome.impact = result.log.impact;
   outcome.statistics = statistics_of(report, std::nullopt);
 
-  std::vector<Breach> breaches;
+  std::vector<HuntViolation> violations;
   for (const checkers::Finding& finding : result.findings) {
     const checkers::Severity severity = checkers::rule_of(finding.anomaly).severity;
     if (severity == checkers::Severity::unknown && outcome.undecided.empty())
@@ -111,23 +111,23 @@ std::string result_of(const harness::RunResult& result, const Coverage& coverage
     if (severity == checkers::Severity::vacuous || severity == checkers::Severity::unknown)
       continue;
     std::string symptom = hunted_symptom(finding, result.sampled);
-    const auto same = std::ranges::find_if(breaches, [&](const Breach& known) {
+    const auto same = std::ranges::find_if(violations, [&](const HuntViolation& known) {
       return checkers::is_self_contained(finding.anomaly)
                  ? known.symptoms.front() == symptom
                  : !checkers::is_self_contained(known.rule);
     });
-    if (same == breaches.end()) {
-      breaches.push_back(
+    if (same == violations.end()) {
+      violations.push_back(
           {{std::move(symptom)}, finding.anomaly, to_text(finding.sentence, result.history.names)});
     } else if (std::ranges::count(same->symptoms, symptom) == 0) {
       same->symptoms.push_back(std::move(symptom));
     }
   }
-  if (!breaches.empty()) {
-    outcome.symptoms = breaches.front().symptoms;
-    outcome.rule = breaches.front().rule;
-    outcome.sentence = breaches.front().sentence;
-    outcome.further.assign(breaches.begin() + 1, breaches.end());
+  if (!violations.empty()) {
+    outcome.symptoms = violations.front().symptoms;
+    outcome.rule = violations.front().rule;
+    outcome.sentence = violations.front().sentence;
+    outcome.further.assign(violations.begin() + 1, violations.end());
   }
 
   return encode_outcome(std::move(outcome));

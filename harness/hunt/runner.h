@@ -20,7 +20,7 @@
 namespace faultline::harness {
 
 /// The findings of a run that count as one cause. The members mean the same as in Cause.
-struct Breach {
+struct HuntViolation {
   std::vector<std::string> symptoms;
   std::string rule;
   std::string sentence;
@@ -47,7 +47,7 @@ struct HuntOutcome {
   std::vector<std::string> symptoms;
   std::string rule;
   std::string sentence;
-  std::vector<Breach> further;  // The run's other causes (checkers::is_self_contained()).
+  std::vector<HuntViolation> further;  // The run's other causes (checkers::is_self_contained()).
 };
 
 /// The outcomes in the order of the runs. A run that was not made has nullopt.

@@ -104,7 +104,7 @@ Outcome<ConsumerMember*> ConsumerGroup::enrol(GroupContext& context, ConsumerMem
   fresh.target = std::move(before.target);
   fresh.holding = std::move(before.holding);
   fresh.remind_at = before.remind_at;
-  // A member that leaves the classic protocol no longer owes a JoinGroup or a SyncGroup.
+  // A member that leaves the classic protocol need not send a JoinGroup or a SyncGroup.
   if (fresh.profile.classic || !fresh.holding.revoking.empty())
     fresh.must_act_by = before.must_act_by;
 

@@ -8,8 +8,8 @@
 namespace faultline::harness::odd {
 namespace {
 
-constexpr checkers::RuleSet judged_requests{"plausible and odd requests",
-                                            {checkers::anomaly::unhandled_request}};
+constexpr checkers::RuleSet checked_odd_requests{"plausible and odd requests",
+                                                 {checkers::anomaly::unhandled_request}};
 
 }  // namespace
 
@@ -38,7 +38,7 @@ void Ledger::add(const Request& request, std::span<const Oddity> oddities, const
 
 // A verdict keeps all of its findings, and single findings are only counted after the first few.
 void Ledger::report(Run& run) const {
-  if (rounds_ > 0) run.count(judged_requests, judged_);
+  if (rounds_ > 0) run.count(checked_odd_requests, checked_);
   checkers::Verdict verdict;
   verdict.outcome = checkers::Verdict::Outcome::invalid;
   for (const auto& [key, finding] : findings_) verdict.findings.push_back(finding);

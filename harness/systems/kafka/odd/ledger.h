@@ -24,7 +24,7 @@ class Ledger {
  public:
   /// Returns a name that no other round of the run has.
   std::string new_name() { return "odd-" + std::to_string(++rounds_) + "-x"; }
-  void count_judged_request() { ++judged_; }
+  void count_checked_request() { ++checked_; }
 
   /// `sending` says who sent the request where, and `at` counts from the start of the workload.
   void add(const Request& request, std::span<const Oddity> oddities, const Failure& failure,
@@ -39,7 +39,7 @@ class Ledger {
 
  private:
   std::uint64_t rounds_ = 0;
-  std::uint64_t judged_ = 0;
+  std::uint64_t checked_ = 0;
   std::set<std::pair<protocol::ApiKey, std::string>> known_;
   /// By the variant and the odd fields.
   std::map<std::pair<std::string, std::string>, checkers::Finding> findings_;

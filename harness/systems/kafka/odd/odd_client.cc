@@ -25,6 +25,7 @@ using script::Value;
 
 constexpr TracePoint odd_request_point{"odd.request", TraceLevel::info};
 
+constexpr const char* closed_symptom = "closed";
 constexpr int requests_per_round = 60;
 // A rebalance may wait for the session of a member, which is at most this long (plausible.cc).
 constexpr Duration rebalance_time_max = 7s;
@@ -335,14 +336,14 @@ class OddRound {
     return kept.get();
   }
 
-  ClientResult<Value> call(const Request& request, const Endpoint& server, Duration patience) {
+  ClientResult<Value> call(const Request& request, const Endpoint& server, Duration timeout) {
     const protocol::AnyMessage& kind = protocol::request_of(request.api);
     const protocol::AnyMessage::Object message =
         message_of(kind, request.fields, to_unix_ms(env_.clock.wall_now())).value();
-    const Slice body = TRY(
-        TRY(connection_to(server))
-            ->call(request.api, request.version, kind.type, message.get(),
-                   {.deadline = after(env_.clock.now(), patience), .broker_may_wait = patience}));
+    const Slice body =
+        TRY(TRY(connection_to(server))
+                ->call(request.api, request.version, kind.type, message.get(),
+                       {.deadline = after(env_.clock.now(), timeout), .broker_may_wait = timeout}));
     codec::Reader reader(body);
     const protocol::AnyMessage& response = protocol::response_of(request.api);
     const Result<protocol::AnyMessage::Object> decoded = response.decode(reader, request.version);
@@ -355,33 +356,35 @@ class OddRound {
   /// Errors: the request was not sent.
   ClientResult<Outcome> send(const Request& request, const Endpoint& server) {
     const Outcome outcome = TRY(send_once(request, server));
-    // An earlier fault may still close a connection, as the end of an orderly stop does.
-    const bool is_in_doubt = outcome.failure && !outcome.response && state_.run.faults_begun() > 0;
-    return is_in_doubt ? send_once(request, server) : outcome;
+    if (!outcome.failure || outcome.response) return outcome;
+    // The cause may be older than the request: a broker may close the connection after its last
+    // response, or at the end of an orderly stop. So a new connection decides.
+    const bool had_faults = state_.run.faults_begun() > 0;
+    if (!had_faults && outcome.failure->symptom != closed_symptom) return outcome;
+    const ClientResult<Outcome> again = send_once(request, server);
+    const bool has_ended_server = !again && state_.run.faults_begun() == 0;
+    return has_ended_server ? outcome : again;
   }
 
   ClientResult<Outcome> send_once(const Request& request, const Endpoint& server) {
     using enum ApiKey;
     const bool needs_response = request.fields.text_of("acks") != "0";
     const bool rebalances = request.api == join_group || request.api == sync_group;
-    const Duration patience =
+    const Duration timeout =
         needs_response ? 4 * state_.own_timeout() + (rebalances ? rebalance_time_max : 0s) : 50ms;
     const bool was_healthy = state_.view->stability().is_healthy;
     const std::uint64_t faults = state_.run.faults_begun();
 
     const std::string line = to_string(request);
     env_.trace.emit(odd_request_point, {{"to", to_string(server)}, {"request", line}});
-    const ClientResult<Value> response = call(request, server, patience);
-    // A broker may close the connection after it has refused a login or the name of a client.
-    const bool may_close = request.api == sasl_handshake || request.api == sasl_authenticate ||
-                           request.api == api_versions;
-    if (!response || may_close) connections_.erase(to_string(server));
+    const ClientResult<Value> response = call(request, server, timeout);
+    if (!response) connections_.erase(to_string(server));
 
     if (!response && (response.error().definite || response.error().is_cancelled()))
       return response.error();
     if (!needs_response) return Outcome{};
     if (response) {
-      ledger_.count_judged_request();
+      ledger_.count_checked_request();
       learn(variables_, request, *response);
       return Outcome{*response, failure_in(*response)};
     }
@@ -391,13 +394,13 @@ class OddRound {
         error != Errc::malformed && (!was_healthy || state_.run.faults_begun() != faults);
     if (state_.run.skips(is_explained, "odd requests that a fault has left without a response"))
       return Outcome{};
-    ledger_.count_judged_request();
+    ledger_.count_checked_request();
     if (error == Errc::malformed)
       return Outcome{.failure = {{"unreadable", "got an unreadable response: " + error.detail}}};
     if (error == Errc::timed_out)
       return Outcome{
-          .failure = {{"silence", fmt::format("got no response in {} s", patience / 1s)}}};
-    return Outcome{.failure = {{"closed", "got no response, and its connection was closed"}}};
+          .failure = {{"silence", fmt::format("got no response in {} s", timeout / 1s)}}};
+    return Outcome{.failure = {{closed_symptom, "got no response, and its connection was closed"}}};
   }
 
   static std::optional<Failure> failure_in(const Value& response) {

@@ -41,7 +41,8 @@ constexpr auto usual_values = std::to_array<UsualValue>({
     {"min_bytes max_records batch_size response_partition_limit", "1|100"},
     {"broker_ids replicas", "$broker"},
     {"validate_only include_authorized_operations include_topic_authorized_operations committed "
-     "include_synonyms include_documentation require_stable allow_auto_topic_creation", "false|true"},
+     "include_synonyms include_documentation require_stable allow_auto_topic_creation",
+     "false|true"},
 
     // Records.
     {"Produce", "{transactional_id=null topic_data.partition_data={index=0 records.keys=ab}}|"
@@ -72,7 +73,8 @@ constexpr auto usual_values = std::to_array<UsualValue>({
     {"endpoint_type", "1|2"},
     {"DescribeQuorum.topics", "{topic_name=__cluster_metadata partitions.partition_index=0}"},
     {"UpdateFeatures", "{feature_updates.feature=$name}|"
-                       "{validate_only=true feature_updates.feature=group.version|metadata.version}"},
+                       "{validate_only=true "
+                       "feature_updates.feature=group.version|metadata.version}"},
     {"max_version_level upgrade_type", "1|2"},
     {"broker_id voter_id", "2147483647"},
     {"voter_directory_id", "$unknown_id"},
@@ -81,7 +83,8 @@ constexpr auto usual_values = std::to_array<UsualValue>({
     // Settings and quotas.
     {"resources", "{resource_type=2}|"
                   "{resource_type=32 configs={name=share.auto.offset.reset value=earliest}}|"
-                  "{resource_type=4 resource_name=$broker configs={name=log.cleanup.policy value=delete}}|"
+                  "{resource_type=4 resource_name=$broker "
+                  "configs={name=log.cleanup.policy value=delete}}|"
                   "{resource_type=8 resource_name=$broker configs={name=kafka value=WARN}}|"
                   "{resource_type=16 configs={name=metrics value=a}}"},
     {"configs", "{name=cleanup.policy value=delete}|{name=max.message.bytes value=100000}"},
@@ -92,8 +95,8 @@ constexpr auto usual_values = std::to_array<UsualValue>({
     {"ops", "{key=producer_byte_rate value=100000}"},
 
     // Users and their rights.
-    {"creations", "{resource_type=2 resource_name=$other pattern_type=3 principal=$principal host=* "
-                  "operation=3 permission_type=3}"},
+    {"creations", "{resource_type=2 resource_name=$other pattern_type=3 principal=$principal "
+                  "host=* operation=3 permission_type=3}"},
     {"DescribeAcls filters", "{resource_type_filter=2 resource_name_filter=$other "
                              "pattern_type_filter=3 principal_filter=$principal host_filter=* "
                              "operation=3 permission_type=3}"},
@@ -119,7 +122,8 @@ constexpr auto usual_values = std::to_array<UsualValue>({
     {"OffsetFetch.groups", "{}|{member_id=null member_epoch=-1}"},
     {"subscribed_topic_names", "$name"},
     {"ConsumerGroupHeartbeat", "{member_id=first member_epoch=0 topic_partitions=[]}|{}|"
-                               "{member_id=second member_epoch=0 topic_partitions=[] instance_id=static}|"
+                               "{member_id=second member_epoch=0 topic_partitions=[] "
+                               "instance_id=static}|"
                                "{subscribed_topic_names=[] subscribed_topic_regex=$name}"},
     {"states_filter", "[]|Stable"},
     {"types_filter", "[]|classic|consumer|share"},
@@ -127,7 +131,8 @@ constexpr auto usual_values = std::to_array<UsualValue>({
     // Share groups.
     {"ShareGroupHeartbeat", "{member_id=$sharer member_epoch=0}|{}"},
     {"ShareFetch.member_id ShareAcknowledge.member_id", "$sharer"},
-    {"ShareFetch", "{share_session_epoch=0 topics.partitions={partition_index=0 acknowledgement_batches=[]}}|{}"},
+    {"ShareFetch", "{share_session_epoch=0 "
+                   "topics.partitions={partition_index=0 acknowledgement_batches=[]}}|{}"},
     {"share_session_epoch", "$share_epoch"},
     {"acknowledgement_batches", "{first_offset=0 last_offset=1 acknowledge_types=1|2|3|4}"},
 

@@ -226,7 +226,7 @@ TEST_CASE_METHOD(Rig, "migration: the policy can forbid each direction") {
   CHECK(state() == "consumer Assigning");
 }
 
-TEST_CASE_METHOD(Rig, "migration: a member that changes its protocol no longer owes a SyncGroup") {
+TEST_CASE_METHOD(Rig, "migration: a member that changes its protocol need not send a SyncGroup") {
   Consumer first("m");
   first.request.rebalance_timeout_ms = 60'000;
   REQUIRE(first.beat(*this) == ErrorCode::none);

@@ -151,10 +151,10 @@ TEST_CASE("odd requests: our broker handles them, also for a client without righ
   )"),
                                         1);
   for (const checkers::Finding& finding : result.findings) FAIL_CHECK(to_text(finding.sentence));
-  const auto judged =
+  const auto checked =
       std::ranges::find(result.examined, "plausible and odd requests", &checkers::Examined::noun);
-  REQUIRE(judged != result.examined.end());
-  CHECK(judged->count > 1000);
+  REQUIRE(checked != result.examined.end());
+  CHECK(checked->count > 1000);
 }
 
 }  // namespace
