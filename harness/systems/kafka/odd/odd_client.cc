@@ -361,9 +361,10 @@ class OddRound {
     // response, or at the end of an orderly stop. So a new connection decides.
     const bool had_faults = state_.run.faults_begun() > 0;
     if (!had_faults && outcome.failure->symptom != closed_symptom) return outcome;
-    const ClientResult<Outcome> again = send_once(request, server);
-    const bool has_ended_server = !again && state_.run.faults_begun() == 0;
-    return has_ended_server ? outcome : again;
+    ClientResult<Outcome> again = send_once(request, server);
+    if (again || state_.run.faults_begun() > 0) return again;
+    return Outcome{.failure = {{"server gone",
+                                "was in flight when its server went away, perhaps beside others"}}};
   }
 
   ClientResult<Outcome> send_once(const Request& request, const Endpoint& server) {
