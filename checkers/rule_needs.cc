@@ -23,6 +23,7 @@ constexpr auto needs_of_checkers = std::to_array<NamedNeed>({
     {"log", RuleNeed::log},
     {"messaging", RuleNeed::messaging},
     {"transactions", RuleNeed::isolation},
+    {libraries_checker, RuleNeed::library},
     {"harness", RuleNeed::nothing},
 });
 
@@ -104,6 +105,7 @@ std::string_view need_text(RuleNeed need) {
     case property: return "a [[property]]";
     case messaging: return "a checker of queues, sets, counters, ids or banks that has this rule";
     case isolation: return "a checker of transactions over several keys";
+    case library: return "a [[program]] with suspect = \"library\"";
   }
   return "";
 }

@@ -34,6 +34,7 @@ enum class RuleNeed : std::uint8_t {
   property,
   messaging,
   isolation,
+  library,
 };
 
 /// A rule without a row in the table has the need of its `Rule::checker`.

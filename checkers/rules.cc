@@ -506,6 +506,23 @@ constexpr std::array built_in_rules{
          "a transaction sees everything that precedes what it sees", "Biswas and Enea 2019"},
     Rule{"no-commit-order", safety, "transactions",
          "some execution at the selected level explains all reads", "Biswas and Enea 2019"},
+    Rule{anomaly::undeclared_error, safety, libraries_checker,
+         "a call of a library fails only with the errors that its documents name",
+         "docs/guides/testing/libraries.md"},
+    Rule{anomaly::callback_order, safety, libraries_checker,
+         "callbacks come once, in order, before close() returns, and only for owned partitions",
+         "docs/guides/testing/libraries.md"},
+    Rule{anomaly::broken_promise, safety, libraries_checker,
+         "a library's results are those that its workload computes, and it ends no process",
+         "docs/guides/testing/libraries.md"},
+    Rule{anomaly::call_overdue, liveness, libraries_checker,
+         "a call of a library ends within its timeout", "docs/guides/testing/libraries.md"},
+    Rule{anomaly::no_recovery, liveness, libraries_checker,
+         "a client of a library works again after the cluster has healed",
+         "docs/guides/testing/libraries.md"},
+    Rule{anomaly::request_flood, liveness, libraries_checker,
+         "a client of a library keeps its back-off between retries",
+         "docs/guides/testing/libraries.md"},
     Rule{anomaly::server_assertion, safety, "harness",
          "each assertion that a server makes with the Antithesis SDK holds",
          "docs/guides/testing/servers.md"},
@@ -574,6 +591,11 @@ bool is_about_inner_state(const Rule& rule) {
   constexpr auto monitors = std::to_array<std::string_view>(
       {"quorum", "metadata", "controller", "replicas", "coordinators", "disks", history_checker});
   return std::ranges::count(monitors, rule.checker) > 0;
+}
+
+bool blames_library(std::string_view anomaly) {
+  const Rule* const rule = find_rule(anomaly);
+  return rule != nullptr && rule->checker == libraries_checker;
 }
 
 bool is_built_in(const Rule& rule) {

@@ -231,6 +231,14 @@ inline constexpr std::string_view read_committed_cycle_process = "read-committed
 inline constexpr std::string_view read_atomic_cycle_process = "read-atomic-cycle-process";
 inline constexpr std::string_view causal_cycle = "causal-cycle";
 
+// Client libraries.
+inline constexpr std::string_view undeclared_error = "undeclared-error";
+inline constexpr std::string_view callback_order = "callback-order";
+inline constexpr std::string_view broken_promise = "broken-promise";
+inline constexpr std::string_view call_overdue = "call-overdue";
+inline constexpr std::string_view no_recovery = "no-recovery";
+inline constexpr std::string_view request_flood = "request-flood";
+
 // The harness itself.
 inline constexpr std::string_view server_assertion = "server-assertion";
 inline constexpr std::string_view unexpected_error = "unexpected-error";
@@ -263,6 +271,8 @@ std::string_view to_string(Severity severity);
 
 /// The value of `Rule::checker` for rules that must hold even outside the fault model.
 inline constexpr std::string_view history_checker = "histories";
+/// The value of `Rule::checker` for the promises of a client library. None is the cause of another.
+inline constexpr std::string_view libraries_checker = "libraries";
 
 struct Rule {
   std::string_view anomaly;  // The anomaly's name in reports, in scenarios and on the command line.
@@ -275,6 +285,9 @@ struct Rule {
 
 /// Returns whether the rule's checker looks into the servers, which only the simulator can do.
 bool is_about_inner_state(const Rule& rule);
+
+/// Returns whether the anomaly names a rule of the `libraries_checker`.
+bool blames_library(std::string_view anomaly);
 
 /// Returns false for a rule that register_rules() has added.
 bool is_built_in(const Rule& rule);

@@ -27,7 +27,7 @@ enum class Role : std::uint8_t {
 EnumNames<Role> names_of(Role);
 
 /// Says who is blamed for a finding.
-enum class Suspect : std::uint8_t { program, broker };
+enum class Suspect : std::uint8_t { program, broker, library };
 EnumNames<Suspect> names_of(Suspect);
 
 /// A finding that breaks no guarantee. It fails a run only if `fail_on` names it.

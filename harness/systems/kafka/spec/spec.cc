@@ -45,6 +45,10 @@ bool has_applications(const Scenario& scenario) {
          !(has_program_brokers(scenario) && std::ranges::all_of(programs, is_server));
 }
 
+bool tests_library(const Scenario& scenario) {
+  return std::ranges::contains(spec_of(scenario).programs, Suspect::library, &Program::suspect);
+}
+
 bool any_admin_does(const Scenario& scenario, AdminAction action) {
   const auto lists_it = [&](const Admin& one) {
     return std::ranges::count(one.actions, action) > 0;

@@ -295,6 +295,8 @@ bool has_program_brokers(const Scenario& scenario);
 /// Returns whether the [[program]] tables are a test of `faultline app`. Otherwise they are servers
 /// that stand beside the brokers of [cluster.program], such as an object store.
 bool has_applications(const Scenario& scenario);
+/// Returns whether one of them is the workload of a client library, which is the suspect.
+bool tests_library(const Scenario& scenario);
 
 /// Returns whether any admin of the scenario has `action` among its actions, or an [[action]] does
 /// the same.

@@ -69,6 +69,7 @@ std::optional<bool> KafkaSystem::applies_rule(const Scenario& scenario,
     case produce_bound: return has_any_client || spec.checks.produce_p99.has_value();
     case ownership_bound: return has_any_client || spec.liveness.ownership.has_value();
     case property: return has_any_client || !scenario.properties.empty();
+    case library: return tests_library(scenario);
     case own_system:
     case recency_bound:
     case fault_claim:
