@@ -103,6 +103,7 @@ class ApplicationExplainer final : public Explainer {
       return of_cluster(result.sampled).violation_of(finding, result);
 
     Violation violation = Explainer().violation_of(finding, result);
+    if (checkers::blames_library(finding.anomaly)) return violation;
     // The output is checked at the end.
     violation.at = Time(result.simulated - result.set_up_time);
 

@@ -140,7 +140,8 @@ void check_timing(const std::string& path, const FaultParameters& fault, FaultKi
 void check_faults_of_program(const Scenario& scenario, Problems& problems) {
   const auto check = [&](const std::string& path, const FaultParameters& fault,
                          std::optional<FaultKind> kind) {
-    if (kind && gives_error(*kind)) check_error_code(path, fault, problems);
+    const bool is_sampled = fault.error == any_retriable_error && cluster().tests_library(scenario);
+    if (kind && gives_error(*kind) && !is_sampled) check_error_code(path, fault, problems);
     check_topic(path, fault, scenario, problems);
     const RequestKind* request = kind_with_probe(fault.when);
     if (kind && is_of_program(*kind) && request != nullptr && is_of_file(*request))

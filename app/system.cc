@@ -38,7 +38,10 @@ Topology ApplicationSystem::topology(const Scenario& scenario) const {
 
   topology.has_server_programs = false;
   if (has_servers(scenario)) topology.files.clear();
+  const NodeNames admins = topology.clients;
   add_programs(topology, programs_of(scenario));
+  if (cluster().tests_library(scenario))
+    topology.clients.insert(topology.clients.end(), admins.begin(), admins.end());
   topology.sets.push_back({"all programs", topology.programs, true});
   topology.has_turns = std::ranges::any_of(programs_of(scenario), &Program::input_turns);
 
@@ -56,6 +59,7 @@ Topology ApplicationSystem::topology(const Scenario& scenario) const {
 }
 
 std::unique_ptr<Deployment> ApplicationSystem::deploy(Run& run) const {
+  if (cluster().tests_library(run.scenario)) return cluster().deploy_library(run);
   if (has_programs(run.scenario)) {
     const Result<Prepared, BaselineFailure>& prepared = prepare_applications(run.scenario);
     return prepared ? deploy_applications(run, prepared->setting(), report_run)
@@ -69,6 +73,11 @@ std::unique_ptr<Deployment> ApplicationSystem::deploy(Run& run) const {
   return cluster_.deploy(run);
 }
 
+void ApplicationSystem::sample(SampledScenario& drawn) const {
+  cluster_.sample(drawn);
+  if (cluster().tests_library(drawn.scenario)) cluster().sample_library(drawn);
+}
+
 bool ApplicationSystem::can_reach(const Probe& probe, const Scenario& scenario) const {
   const bool is_request_probe = probe.name == restore_probe.name ||
                                 probe.name == takeover_probe.name ||
@@ -80,6 +89,10 @@ bool ApplicationSystem::can_reach(const Probe& probe, const Scenario& scenario) 
 Result<> ApplicationSystem::prepare(const Scenario& scenario) const {
   if (!has_programs(scenario)) return {};
   mask_secrets_of(scenario);
+  if (cluster().tests_library(scenario)) {
+    const std::string missing = missing_program(scenario);
+    return missing.empty() ? Result<>() : Error(Errc::not_found, missing + " is not in PATH");
+  }
   const Result<Prepared, BaselineFailure>& prepared =
       prepare_applications(harness::sample(scenario, baseline_seed).scenario);
   return prepared ? Result<>() : Error(Errc::invalid_argument, prepared.error().text);
@@ -94,7 +107,7 @@ void ApplicationSystem::copy_unwritten(const Scenario& original, Scenario& copy)
 }
 
 std::vector<Scenario> ApplicationSystem::retargeted(const Scenario& saved) const {
-  if (!has_programs(saved)) return {};
+  if (!has_programs(saved) || cluster().tests_library(saved)) return {};
   return retarget(saved,
                   prepare_applications(harness::sample(saved, baseline_seed).scenario)->baselines);
 }
@@ -117,6 +130,8 @@ std::vector<std::string> ApplicationSystem::settings_in_words(const Scenario& sa
     if (program.role() == Role::server) words.push_back("with " + program.name);
     if (program.role() == Role::client)
       words.push_back(fmt::format("{}", fmt::join(program.command, " ")));
+    if (program.suspect == Suspect::library && program.parameters.contains("seed"))
+      words.push_back("seed=" + program.parameters.at("seed").text);
     if (!program.writes.empty()) words.emplace_back(name_of(program.guarantee));
   }
 

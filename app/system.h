@@ -22,6 +22,7 @@ class ApplicationSystem : public System,
   Topology topology(const Scenario& scenario) const override;
   std::unique_ptr<Deployment> deploy(Run& run) const override;
   void check(const Scenario& scenario, Problems& problems) const override;
+  void sample(SampledScenario& drawn) const override;
   bool can_reach(const Probe& probe, const Scenario& scenario) const override;
   void copy_unwritten(const Scenario& original, Scenario& copy) const override;
   Result<> prepare(const Scenario& scenario) const override;
@@ -42,7 +43,6 @@ class ApplicationSystem : public System,
     return cluster_.forbidden_rules(scenario);
   }
   std::vector<const StepKind*> step_kinds() const override { return cluster_.step_kinds(); }
-  void sample(SampledScenario& drawn) const override { cluster_.sample(drawn); }
   std::vector<ExternalProgram> external_programs(const Scenario& scenario) const override {
     return cluster_.hosting().external_programs(scenario);
   }

@@ -18,6 +18,9 @@ class BrokerFaults;   // plan/broker_faults.h
 class MessageBroker;  // io/message_broker.h
 struct Violation;
 
+/// As the `error` of a library's fault: one of the codes that a client has to retry, by the seed.
+inline constexpr std::string_view any_retriable_error = "retriable";
+
 struct ClusterAccess {
   /// The node of each broker, and the address at which a program finds it.
   std::vector<std::pair<std::string, Endpoint>> brokers;
@@ -65,8 +68,14 @@ class SimulatedCluster {
   /// Adds the brokers' events that explain this mistake to the causal chain.
   virtual void add_interests(std::string_view mistake, Violation& violation) const = 0;
 
-  /// Returns the profiles of a hunt in which client libraries test the brokers.
+  /// Returns the profiles of a hunt in which client libraries test the brokers, or are tested.
   virtual std::vector<Scenario> client_profiles(const Scenario& profile) const = 0;
+
+  /// Returns whether a client library is the suspect. Such a scenario has no input, no output and
+  /// no baseline, and the cluster samples and deploys it with the next two functions.
+  virtual bool tests_library(const Scenario& scenario) const = 0;
+  virtual void sample_library(SampledScenario& sampled) const = 0;
+  virtual std::unique_ptr<Deployment> deploy_library(Run& run) const = 0;
 };
 
 const SimulatedCluster& cluster();

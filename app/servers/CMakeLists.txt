@@ -22,7 +22,7 @@ app_server(rabbitmq LIBS PkgConfig::rabbitmq)
 app_server(nats LIBS PkgConfig::nats PkgConfig::nettle)
 app_server(schema-registry)
 app_server(zookeeper DEPS zookeeper_server)
-app_server(kafka DEPS broker_system)
+app_server(kafka DEPS broker_system app_run library_checker)
 
 string(REGEX REPLACE "([^;]+);?" "FAULTLINE_SERVER(\\1_kind)\n" rows "${folders}")
 string(REPLACE "-" "_" rows "${rows}")
@@ -35,10 +35,10 @@ faultline_embed_files(presets ${CMAKE_CURRENT_SOURCE_DIR}/ /server.toml ${preset
 
 # The symbol audit lets only a server's client use real sockets.
 faultline_component(app_servers
-  SUBFOLDERS . ${folders} kafka/shares
+  SUBFOLDERS . ${folders} kafka/shares kafka/library
   COLD */server.cc */client*.cc */fixes.cc kafka/cluster.cc kafka/steps.cc kafka/words.cc
     kafka/aggregate.cc kafka/library_errors.cc kafka/broker_faults.cc kafka/shares/share_admin.cc
-    kafka/further_cluster.cc
+    kafka/further_cluster.cc kafka/library/*.cc
   WARM
   ALONE registry.cc */client.cc
   DEPS app_queues app_plan ${deps}

@@ -29,7 +29,7 @@ EnumNames<Role> names_of(Role) {
 
 EnumNames<Suspect> names_of(Suspect) {
   static constexpr auto names = std::to_array<std::pair<Suspect, std::string_view>>(
-      {{Suspect::program, "program"}, {Suspect::broker, "broker"}});
+      {{Suspect::program, "program"}, {Suspect::broker, "broker"}, {Suspect::library, "library"}});
   return names;
 }
 
@@ -148,6 +148,8 @@ void read_value(const Source& source, Program& program) {
   Fields fields = fields_of(program);
   fields.add("use", used);
   fields.read(source);
+  if (program.suspect == Suspect::library && !program.stated_role)
+    program.stated_role = Role::client;
 
   // A table in the scenario is merged with the preset's table.
   program.parameters.merge(preset.parameters);
@@ -184,7 +186,10 @@ void add_programs(Topology& topology, std::span<const Program> programs) {
 }
 
 ExternalProgram external_program(const Program& program) {
-  ExternalProgram external = external_program(static_cast<const ProgramSpec&>(program));
+  // The seed of a library's workload is a number that each run samples, as it does its faults.
+  ProgramSpec spec = program;
+  if (program.suspect == Suspect::library) spec.parameters.erase("seed");
+  ExternalProgram external = external_program(spec);
   std::string& text = external.description;
   if (!program.built_in.empty()) text += "the built-in server " + program.name;
   for (const auto& [variable, value] : program.exports)

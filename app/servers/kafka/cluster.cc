@@ -8,6 +8,8 @@
 #include "app/servers/kafka/fixes.h"
 #include "app/servers/kafka/further_cluster.h"
 #include "app/servers/kafka/kafka_broker.h"
+#include "app/servers/kafka/library/deployment.h"
+#include "app/servers/kafka/library/scenarios.h"
 #include "app/servers/kafka/request_probes.h"
 #include "app/servers/kafka/wire_log.h"
 #include "harness/systems/broker/built_in_scenarios.h"
@@ -95,8 +97,9 @@ class KafkaCluster final : public SimulatedCluster {
   void check_tables(const Scenario& scenario, Problems& problems) const override {
     const KafkaSpec& spec = spec_of(scenario);
     const bool has_other_clients = !spec.producers.empty() || !spec.consumers.empty() ||
-                                   !spec.admins.empty() || !spec.groups.empty() ||
-                                   !spec.pipelines.empty();
+                                   (!spec.admins.empty() && !tests_library(scenario)) ||
+                                   !spec.groups.empty() || !spec.pipelines.empty();
+    if (tests_library(scenario)) check_library_tables(scenario, problems);
     if (has_other_clients || !scenario.properties.empty())
       problems.add("program",
                    "a scenario with applications has no other clients, and no [[property]]");
@@ -122,7 +125,7 @@ class KafkaCluster final : public SimulatedCluster {
   const BrokerFaults& faults() const override { return kafka_faults(); }
 
   std::unique_ptr<MessageBroker> broker(const Run& run, Deployment& servers) const override {
-    return kafka_broker(run, BrokerInsides::of(servers));
+    return kafka_broker(run, BrokerInsides::of(servers), nullptr);
   }
 
   void report_errors(Deployment& servers) const override {
@@ -135,6 +138,7 @@ class KafkaCluster final : public SimulatedCluster {
   }
 
   std::vector<Scenario> client_profiles(const Scenario& profile) const override {
+    if (tests_library(profile)) return library_variants(profile);
     std::vector<Scenario> variants;
     for (const std::string_view library : client_libraries) {
       for (const std::string workload : {"idempotent", "transactional", "group"}) {
@@ -145,6 +149,14 @@ class KafkaCluster final : public SimulatedCluster {
       }
     }
     return variants;
+  }
+
+  bool tests_library(const Scenario& scenario) const override {
+    return harness::tests_library(scenario);
+  }
+  void sample_library(SampledScenario& sampled) const override { sample_library_tables(sampled); }
+  std::unique_ptr<Deployment> deploy_library(Run& run) const override {
+    return library_deployment(run);
   }
 };
 

@@ -25,6 +25,7 @@ struct SharedCluster {
   const Run& run;
   ClusterHealth health;
   ShareListener& share_listener;
+  std::deque<SentRequest>* sent = nullptr;
   std::vector<LastingFault> lasting_faults{};
 };
 
@@ -78,6 +79,7 @@ class KafkaClient final : public BrokerClient {
 
   std::unique_ptr<BrokerProxy> proxy(Interceptor& interceptor) override {
     return std::make_unique<RequestProxy>(interceptor, *wire_, cluster_.lasting_faults,
+                                          cluster_.sent,
                                           [this](const Exchange& commit) { note_commit(commit); });
   }
 
@@ -227,8 +229,8 @@ class KafkaClient final : public BrokerClient {
 
 class KafkaBroker final : public MessageBroker {
  public:
-  KafkaBroker(const Run& run, BrokerInsides& cluster)
-      : cluster_{run, {run, cluster}, cluster.share_listener} {}
+  KafkaBroker(const Run& run, BrokerInsides& cluster, std::deque<SentRequest>* sent)
+      : cluster_{run, {run, cluster}, cluster.share_listener, sent} {}
 
   std::unique_ptr<BrokerClient> client(const Program& program, InputView trace) override {
     return std::make_unique<KafkaClient>(cluster_, program, trace);
@@ -243,8 +245,9 @@ class KafkaBroker final : public MessageBroker {
 
 }  // namespace
 
-std::unique_ptr<MessageBroker> kafka_broker(const Run& run, BrokerInsides& cluster) {
-  return std::make_unique<KafkaBroker>(run, cluster);
+std::unique_ptr<MessageBroker> kafka_broker(const Run& run, BrokerInsides& cluster,
+                                            std::deque<SentRequest>* sent) {
+  return std::make_unique<KafkaBroker>(run, cluster, sent);
 }
 
 }  // namespace faultline::harness

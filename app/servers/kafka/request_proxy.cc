@@ -234,6 +234,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     Duration refusal_latency{};
     Duration wait_taken_over{};  // The proxy waits for this time in place of the broker.
     RequestContext context{};
+    SentRequest* listed = nullptr;
 
     Exchange& exchange() { return kept != nullptr ? *kept : own; }
   };
@@ -294,10 +295,18 @@ class RequestProxy::Connection final : public InterceptedStream {
     return Asked{*header, *std::move(request), std::move(exchange)};
   }
 
+  /// Returns nullptr if no list is kept.
+  SentRequest* list_request(const protocol::RequestHeader& header) {
+    if (proxy_.sent_ == nullptr) return nullptr;
+    return &proxy_.sent_->emplace_back(SentRequest{
+        interceptor().start, std::string(header.client_id.value_or("")), header.api_key, now()});
+  }
+
   Result<> pass_other_request(const Slice& frame) {
     const RequestKind& kind = request_kinds::other_request;
     codec::Reader reader(frame.from(frame_length_bytes));
     const Result<protocol::RequestHeader> header = protocol::decode_request_header(reader);
+    if (header) list_request(*header);
     const std::string shape(header ? to_string(header->api_key) : "request");
     const RequestContext context =
         interceptor().context_of(kind, "", interceptor().add_row(shape, {&kind}));
@@ -317,6 +326,8 @@ class RequestProxy::Connection final : public InterceptedStream {
       set_awaits_response(true);
     }
     if (!asked) return pass_other_request(frame);
+    asked->listed = list_request(asked->header);
+    if (asked->listed != nullptr) asked->listed->has_worked = asked->own.acks == 0;
 
     if (wire_.records_sent > output_records_max) {
       seen_.problems().failure = too_much_output();
@@ -465,9 +476,10 @@ class RequestProxy::Connection final : public InterceptedStream {
     // Delay a response only if no other request is pending. Otherwise the delays would add up for a
     // client that pipelines its requests.
     const bool is_lookup = api == ApiKey::metadata || api == ApiKey::find_coordinator;
-    if (asked_.empty() && (is_lookup || first_error(api, response) != protocol::ErrorCode::none)) {
-      TRY(interceptor().slow_down_retry());
-    }
+    const bool is_idle = is_lookup || first_error(api, response) != protocol::ErrorCode::none;
+    if (asked.listed != nullptr)
+      asked.listed->has_worked = !is_idle || (only_fetches && !is_empty_fetch);
+    if (asked_.empty() && is_idle) TRY(interceptor().slow_down_retry());
 
     wire_.read_delivery(asked.exchange(), response, now());
     if (asked.exchange().error != protocol::ErrorCode::none)

@@ -2,6 +2,7 @@
 // requests and responses.
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <optional>
 #include <string>
@@ -20,16 +21,27 @@ struct LastingFault {
   std::optional<UnavailablePartition> unavailable{};  // Unset if the fault is a throttle.
 };
 
+/// A request of any kind. See checkers::library::Request.
+struct SentRequest {
+  std::size_t start = 0;  // An index into ProcessTrace::starts.
+  std::string client_id;
+  protocol::ApiKey api{};
+  Time sent{};
+  bool has_worked = false;
+};
+
 class RequestProxy final : public BrokerProxy {
  public:
   /// `on_commit` is called for each request that commits offsets, or that accepts or rejects
-  /// records. Requires: the other arguments outlive this object and its streams.
+  /// records. `sent` may be null. Requires: the other arguments outlive this object and its
+  /// streams.
   RequestProxy(Interceptor& interceptor, WireLog& wire, std::vector<LastingFault>& lasting,
-               std::function<void(const Exchange&)> on_commit)
+               std::deque<SentRequest>* sent, std::function<void(const Exchange&)> on_commit)
       : interceptor_(interceptor),
         run_(interceptor.run),
         wire_(wire),
         lasting_(lasting),
+        sent_(sent),
         on_commit_(std::move(on_commit)) {}
 
   bool serves(const Endpoint& target) const override;
@@ -49,6 +61,7 @@ class RequestProxy final : public BrokerProxy {
   const Run& run_;
   WireLog& wire_;
   std::vector<LastingFault>& lasting_;
+  std::deque<SentRequest>* const sent_;
   const std::function<void(const Exchange&)> on_commit_;
   // These members change, and exist only in memory.
   /// The partition in the last request or response that had records or offsets.

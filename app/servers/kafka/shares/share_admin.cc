@@ -45,7 +45,8 @@ client::ClientResult<ShareSettings> set_up_share_group(Interceptor& interceptor,
 }  // namespace
 
 Result<> prepare_share_group(Interceptor& interceptor, const std::string& group, ShareLog& log) {
-  if (log.settings.contains(group)) return {};
+  // The workload of a library chooses its own settings, and nobody follows its records.
+  if (log.settings.contains(group) || tests_library(interceptor.run.scenario)) return {};
   if (has_program_brokers(interceptor.run.scenario))
     return *(interceptor.seen.problems().failure = Error(
                  Errc::unsupported,

@@ -56,6 +56,14 @@ void state_timeouts(Scenario& scenario) {
   }
 }
 
+// A library's workload stays.
+void take_programs(Scenario& scenario, const Scenario& cluster) {
+  std::vector<Program>& programs = spec_of(scenario).programs;
+  std::erase_if(programs, [](const Program& one) { return one.suspect != Suspect::library; });
+  programs.insert(programs.end(), spec_of(cluster).programs.begin(),
+                  spec_of(cluster).programs.end());
+}
+
 class ClusterFit {
  public:
   ClusterFit(Scenario& scenario, const Scenario& cluster)
@@ -93,7 +101,7 @@ class ClusterFit {
   void take_servers() {
     spec_.like = given_.like;
     spec_.cluster.program = given_.cluster.program;
-    spec_.programs = given_.programs;
+    take_programs(scenario_, cluster_);
     for (const auto& [key, value] : given_.cluster.config) spec_.cluster.config[key] = value;
     if (cluster_.network != NetworkModel()) scenario_.network = cluster_.network;
     scenario_.liveness_bound = std::max(scenario_.liveness_bound, cluster_.liveness_bound);
@@ -240,7 +248,7 @@ class ClusterFit {
 void KafkaSystem::borrow_programs(Scenario& scenario, const Scenario& cluster) const {
   if (cluster.system != scenario.system) return;
   spec_of(scenario).cluster.program = spec_of(cluster).cluster.program;
-  spec_of(scenario).programs = spec_of(cluster).programs;
+  take_programs(scenario, cluster);
 }
 
 Result<std::vector<std::string>> KafkaSystem::fit_to_cluster(Scenario& scenario,
@@ -249,7 +257,8 @@ Result<std::vector<std::string>> KafkaSystem::fit_to_cluster(Scenario& scenario,
       has_applications(cluster))
     return Error(Errc::invalid_argument,
                  "the file of --cluster needs a [cluster.program], and no application");
-  if (has_applications(scenario)) return Error(Errc::unsupported, "it is a test of applications");
+  if (has_applications(scenario) && !tests_library(scenario))
+    return Error(Errc::unsupported, "it is a test of applications");
   return ClusterFit(scenario, cluster).run();
 }
 
