@@ -14,6 +14,7 @@
 #include "cli/common/interruption.h"
 #include "cli/common/progress.h"
 #include "cli/common/table.h"
+#include "cli/testing/hunted_library.h"
 #include "cli/testing/scenario_input.h"
 #include "harness/campaign/output_files.h"
 #include "harness/faults/words.h"
@@ -59,6 +60,13 @@ bool selects_profile(const std::string& word, const harness::Scenario& profile) 
   return profile.name == word || profile.name.starts_with(word + "-");
 }
 
+// Returns the profiles that --focus can name.
+std::vector<harness::Scenario> named_profiles(const harness::System& system) {
+  std::vector<harness::Scenario> profiles = harness::built_in_profiles(system);
+  std::ranges::move(harness::library_profiles(system), std::back_inserter(profiles));
+  return profiles;
+}
+
 // Without --system, the hunt takes the first system that has the profile or the bug.
 Result<const harness::System*> hunted_system(const HuntOptions& options) {
   const std::vector<const harness::System*>& systems = options.program.systems;
@@ -78,7 +86,7 @@ Result<const harness::System*> hunted_system(const HuntOptions& options) {
   };
   const auto has_profile = [&](const harness::System& system) {
     return options.focus.empty() ||
-           std::ranges::any_of(harness::built_in_profiles(system), [&](const auto& profile) {
+           std::ranges::any_of(named_profiles(system), [&](const auto& profile) {
              return selects_profile(options.focus.front(), profile);
            });
   };
@@ -93,7 +101,7 @@ Result<const harness::System*> hunted_system(const HuntOptions& options) {
 Result<std::vector<harness::Scenario>> chosen_profiles(std::span<harness::Scenario> built_in,
                                                        const std::vector<std::string>& focus) {
   constexpr std::string_view fix =
-      "`./dev hunt --focus clients` installs the client libraries (docs/guides/testing/hunting.md)";
+      "`./dev hunt` installs the client libraries (docs/guides/testing/libraries.md)";
   std::vector<harness::Scenario> chosen;
   std::set<std::string> missing;
   std::size_t left_out = 0;
@@ -166,12 +174,16 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options,
   if (!options.cluster.empty())
     cluster =
         TRY(load_cluster(options.program, options.cluster, settings, options.allows_commands));
-  std::vector<std::string> files = options.focus;
+  const bool takes_whole_library = options.focus.empty() && !options.library.empty();
+  const std::vector<std::string> focus =
+      takes_whole_library ? TRY(profiles_of_library(system, options.library)) : options.focus;
+  std::vector<std::string> files = focus;
   std::vector<harness::Scenario> profiles;
 
-  std::vector<harness::Scenario> built_in = harness::built_in_profiles(system);
-  if (options.focus.empty()) keep_profiles_like(settings, built_in);
-  for (const harness::Scenario& profile : TRY(chosen_profiles(built_in, options.focus))) {
+  std::vector<harness::Scenario> built_in =
+      focus.empty() ? harness::built_in_profiles(system) : named_profiles(system);
+  if (focus.empty()) keep_profiles_like(settings, built_in);
+  for (const harness::Scenario& profile : TRY(chosen_profiles(built_in, focus))) {
     std::erase_if(files, [&](const std::string& word) { return selects_profile(word, profile); });
     if (const std::string* const like = other_like(settings, profile))
       fmt::print(stderr,
@@ -261,6 +273,7 @@ void print_hunted_cause(const harness::Cause& cause, const std::string& folder) 
       "shrinking\n",
       cause.with_impact(cause.rule), cause.sentence, cause.first_run, cause.first_seconds,
       cause.profile, cause.strategy);
+  if (cause.repetition) fmt::print("  {}\n", cause.repetition->sentence);
   for (const auto& [symptom, count] : cause.failures) fmt::print("  {:>6} x {}\n", count, symptom);
   if (!cause.folder.empty()) fmt::print("  {}/{}/scenario.toml\n", folder, cause.folder);
   if (!cause.folder.empty() && harness::gets_report(cause.rule))
@@ -361,9 +374,36 @@ Result<> prepare_hunt_folder(const HuntOptions& options) {
   return harness::prepare_folder(hunt_folder_of(options), {"index.html", "hunt.json"});
 }
 
+// The file is read before the hunt, so that a mistake in it does not show only at a finding.
+Result<std::optional<harness::Scenario>> cluster_for_repetition(const HuntOptions& options,
+                                                                const harness::Options& plan) {
+  if (options.repeat_on.empty()) return std::optional<harness::Scenario>();
+  if (!options.cluster.empty())
+    return Error(Errc::invalid_argument,
+                 "--repeat-on: with --cluster each run has real brokers already; leave one out");
+  std::vector<std::string> no_settings;
+  harness::Scenario cluster =
+      TRY(load_cluster(options.program, options.repeat_on, no_settings, options.allows_commands));
+  cluster.name = options.repeat_on;
+  harness::Scenario fitted = plan.profiles.front();
+  fitted.bugs.clear();
+  if (const auto fit = fitted.system->hosting().fit_to_cluster(fitted, cluster); !fit)
+    return Error(fit.error().code, fmt::format("--repeat-on {}: {} cannot run there: {}",
+                                               cluster.name, fitted.name, fit.error().detail));
+  return std::optional(std::move(cluster));
+}
+
+harness::Repetition repetition_before_report(const HuntOptions& options) {
+  if (!options.cluster.empty()) return harness::Repetition::seen_on(options.cluster);
+  if (options.repeat_on.empty()) return harness::Repetition::not_tried("--repeat-on is not given");
+  return harness::Repetition::not_tried(options.no_reports ? "--no-reports is given"
+                                                           : "its shrinking did not end");
+}
+
 // Keeps the results so far in `latest`, also if it returns an error.
 Result<> hunt_with_progress(const HuntOptions& options, harness::Options plan,
-                            const Interruption& interruption, harness::Tally& latest) {
+                            const harness::Scenario* real_cluster, const Interruption& interruption,
+                            harness::Tally& latest) {
   const std::string folder = hunt_folder_of(options);
   Progress progress("runs");
   double save_at = 0;
@@ -417,9 +457,11 @@ Result<> hunt_with_progress(const HuntOptions& options, harness::Options plan,
     progress.say(fmt::format("found {} after {} and {:.1f} s", cause.rule,
                              runs_text(cause.first_run), cause.first_seconds));
     save_at = 0;
+    const bool is_of_library = checkers::blames_library(cause.rule);
+    if (is_of_library) cause.repetition = repetition_before_report(options);
     latest.add(cause);
     if (options.no_reports) return {};
-    if (has_episodes(failure.scenario) && options.shrink_runs > 0)
+    if ((has_episodes(failure.scenario) || is_of_library) && options.shrink_runs > 0)
       progress.say(fmt::format("its report follows after at most {} of shrinking (--shrink-runs)",
                                runs_text(options.shrink_runs)));
     const Duration left = plan.budget - std::chrono::duration_cast<Duration>(
@@ -433,7 +475,7 @@ Result<> hunt_with_progress(const HuntOptions& options, harness::Options plan,
       progress.show_text(fmt::format("{:.0f} s, {} for the report of {}: {}", progress.seconds(),
                                      runs_text(runs), cause.rule, doing));
     };
-    return harness::report_cause(folder, options.program.name, cause, failure, why);
+    return harness::report_cause(folder, options.program.name, cause, failure, why, real_cluster);
   };
 
   TRY(harness::mark_earlier_causes(folder, latest));
@@ -448,6 +490,8 @@ Result<> hunt_with_progress(const HuntOptions& options, harness::Options plan,
 ExitCode run_hunt(const HuntOptions& options) {
   Result<harness::Options> plan = hunt_plan_of(options);
   if (!plan) return refuse_hunt(plan.error());
+  const Result<std::optional<harness::Scenario>> real = cluster_for_repetition(options, *plan);
+  if (!real) return refuse_hunt(real.error());
   if (!prepare_conclusion(options.ci) || !std::ranges::all_of(plan->profiles, prepare_runs))
     return ExitCode::usage;
   Result<> ready = prepare_hunt_folder(options);
@@ -461,7 +505,8 @@ ExitCode run_hunt(const HuntOptions& options) {
                cause.folder);
 
   harness::Tally tally = plan->inherited;
-  const Result<> completed = hunt_with_progress(options, *std::move(plan), interruption, tally);
+  const Result<> completed =
+      hunt_with_progress(options, *std::move(plan), *real ? &**real : nullptr, interruption, tally);
   return conclude_hunt(options, tally, completed);
 }
 
@@ -484,7 +529,7 @@ ExitCode list_for_hunt(const HuntOptions& options) {
     if (list == options.listed) table.add({std::string(name), std::string(what)});
   };
   for (const Probe* probe : (*system)->catalog().probes) add("probes", probe->name, probe->meaning);
-  for (const harness::Scenario& profile : harness::built_in_profiles(**system)) {
+  for (const harness::Scenario& profile : named_profiles(**system)) {
     add("profiles", profile.name,
         fmt::format("{} with {} families of faults and {} stated faults",
                     harness::format_duration(profile.duration), profile.chaos.families.size(),

@@ -32,7 +32,9 @@ struct HuntOptions {
   std::string corpus;  // If this is empty, the corpus is stored in `out`.
   std::uint64_t shrink_runs = 12;
   bool no_reports = false;
-  std::string cluster;  // The file whose servers replace those of the scenarios.
+  std::string cluster;    // The file whose servers replace those of the scenarios.
+  std::string library;    // Without `focus`, it selects the profiles that test this library.
+  std::string repeat_on;  // The file of the cluster on which a library's findings are repeated.
   bool allows_commands = false;
   bool json = false;
   CiOptions ci;

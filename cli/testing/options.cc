@@ -286,6 +286,12 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
                   "Use only this scenario or built-in profile. Can be repeated")
       ->type_name("FILE")
       ->allow_extra_args(false);
+  sub->add_option("--library", options.library,
+                  "Test a client library: java, streams, librdkafka or franz-go")
+      ->type_name("NAME");
+  sub->add_option("--repeat-on", options.repeat_on,
+                  "Repeat a library's findings on the real brokers of this cluster file")
+      ->type_name("FILE");
   sub->add_option("--strategy", options.strategy, "random, swarm, novelty, or all of them mixed")
       ->capture_default_str();
 
@@ -304,8 +310,9 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
   sub->add_option("--corpus", options.corpus,
                   "Where scenarios that reached new states are kept [OUT/corpus]")
       ->type_name("DIR");
-  sub->add_option("--shrink-runs", options.shrink_runs,
-                  "The most runs for shrinking a finding of episodes; 0 reports it as it is")
+  sub->add_option(
+         "--shrink-runs", options.shrink_runs,
+         "The most runs for shrinking a finding of episodes or of a library; 0 reports it as it is")
       ->type_name("N")
       ->capture_default_str();
   sub->add_flag("--no-reports", options.no_reports,
@@ -326,10 +333,10 @@ void add_hunt(CLI::App& app, HuntOptions& options, Command& command) {
         "130 interrupted with no finding so far.");
   }
 
-  set_heading(
-      *sub, "Search",
-      {"--budget", "--runs", "--first", "--focus", "--strategy", "--seed", "--shard", "--jobs"});
-  set_heading(*sub, "Output", {"--corpus", "--shrink-runs", "--no-reports"});
+  set_heading(*sub, "Search",
+              {"--budget", "--runs", "--first", "--focus", "--library", "--strategy", "--seed",
+               "--shard", "--jobs"});
+  set_heading(*sub, "Output", {"--corpus", "--repeat-on", "--shrink-runs", "--no-reports"});
 
   CLI::App* list =
       sub->add_subcommand("list", "Print the built-in profiles, or the coverage probes");

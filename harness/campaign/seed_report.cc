@@ -80,7 +80,8 @@ std::string symptom_of(const checkers::Finding& finding, const Scenario& scenari
       finding.anomaly == checkers::anomaly::bound_exceeded ||
       finding.anomaly == checkers::anomaly::wrong_response ||
       finding.anomaly == checkers::anomaly::unhandled_request ||
-      finding.anomaly == checkers::anomaly::never_happened;
+      finding.anomaly == checkers::anomaly::never_happened ||
+      checkers::blames_library(finding.anomaly);
   return is_general ? finding.anomaly + ": " + finding.variant : finding.anomaly;
 }
 

@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "harness/campaign/files.h"
 #include "harness/campaign/output_files.h"
+#include "harness/hunt/repetition.h"
 #include "harness/report/index.h"
 #include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
@@ -118,6 +119,25 @@ std::string text_of_attempt(const Attempt& attempt) {
   return fmt::format("# seed {}\n{}", attempt.seed, write_scenario(attempt.scenario));
 }
 
+// The report says what the real cluster has done with the shrunk failure, so it is written last.
+Result<Failure> investigate_library(const Failure& found, Cause& cause, InvestigateOptions why,
+                                    const Scenario* real_cluster) {
+  ENSURE(cause.repetition.has_value());
+  const std::string artifact = std::exchange(why.out, {});
+  why.budget = 1ns;  // Shrinking counts its runs, and no time is left for experiments.
+  Failure shrunk = TRY(investigate(found, why));
+  if (real_cluster != nullptr) {
+    why.on_progress("repeating it on " + real_cluster->name, 0);
+    const RepeatedFinding repeated =
+        repeat_on(*real_cluster, cause,
+                  {sample(shrunk.scenario, shrunk.seed).scenario, shrunk.seed}, why.jobs, why.stop);
+    cause.repetition = repeated.repetition;
+    if (repeated.run) TRY(save_attempt(artifact + "-repeated.toml", *repeated.run));
+  }
+  shrunk.origin += (shrunk.origin.empty() ? "" : " ") + cause.repetition->sentence;
+  return investigate(shrunk, {.out = artifact, .must_fail = false});
+}
+
 }  // namespace
 
 Tally inherited_tally(const fs::path& folder, std::span<const harness::Scenario> profiles) {
@@ -153,7 +173,8 @@ Result<std::string> save_failed_run(const fs::path& folder, const Attempt& attem
 }
 
 Result<> report_cause(const fs::path& folder, const std::string& program, Cause& cause,
-                      const Attempt& failure, harness::InvestigateOptions why) {
+                      const Attempt& failure, harness::InvestigateOptions why,
+                      const Scenario* real_cluster) {
   cause.folder = fmt::format("{}-{:08x}", file_name_from(cause.rule),
                              hash_text(cause.symptoms.front(), failure.seed) >> 32);
   std::ranges::replace(cause.folder, '.', '-');  // See tally_from_json().
@@ -163,8 +184,9 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
   const Failure found{
       .scenario = failure.scenario, .seed = failure.seed, .rule = cause.rule, .program = program};
   // Save the original failure first, because the hunt may be killed during shrinking. A report
-  // takes two more runs, which is too much for that if they have episodes.
-  if (has_episodes(failure.scenario)) {
+  // takes two more runs, which is too much for that if they have episodes or a library.
+  const bool is_of_library = checkers::blames_library(cause.rule);
+  if (has_episodes(failure.scenario) || is_of_library) {
     TRY(save_attempt(artifact + "/scenario.toml", failure));
     why.must_fail = false;
   } else {
@@ -172,7 +194,8 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
   }
   why.shrinking = InvestigateOptions::Shrinking::within_budget;
   why.out = artifact;
-  const Result<Failure> known = investigate(found, why);
+  const Result<Failure> known = is_of_library ? investigate_library(found, cause, why, real_cluster)
+                                              : investigate(found, why);
 
   if (!known && known.error() == Errc::not_found)
     cause.sentence += "; the same run did NOT fail a second time";

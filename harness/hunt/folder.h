@@ -21,10 +21,11 @@ Result<std::string> save_failed_run(const std::filesystem::path& folder, const A
 
 /// Shrinks and explains `failure` within the limits of the options in `why`. Writes the artifact
 /// and records its location in `cause`. `program` appears in the command that reproduces the
-/// failure.
-/// Errors: io_error.
+/// failure. A library's finding is first repeated on `real_cluster`, unless that is null.
+/// Requires: such a cause has a `repetition`, which stays otherwise. Errors: io_error.
 Result<> report_cause(const std::filesystem::path& folder, const std::string& program, Cause& cause,
-                      const Attempt& failure, harness::InvestigateOptions why);
+                      const Attempt& failure, harness::InvestigateOptions why,
+                      const Scenario* real_cluster = nullptr);
 
 /// Returns the initial tally for a hunt over `profiles`. If the folder's previous hunt used the
 /// same profiles, the tally inherits each of its failures that still reproduces. Otherwise a

@@ -320,9 +320,11 @@ class Hunt {
   }
 
   Result<> take_failure(Strategy strategy, const Attempt& attempt, const HuntOutcome& run) {
-    TRY(take_cause(strategy, attempt, run, {run.symptoms, run.rule, run.sentence}));
-    for (const HuntViolation& violation : run.further)
+    TRY(take_cause(strategy, attempt, run, {run.symptoms, run.rule, run.variant, run.sentence}));
+    for (const HuntViolation& violation : run.further) {
+      if (options_.until_first && gets_report(violation.rule)) break;
       TRY(take_cause(strategy, attempt, run, violation));
+    }
     return {};
   }
 
@@ -339,7 +341,8 @@ class Hunt {
         .failures = {{violation.symptoms.front(), 1}},
         .folder = {},
         .impact = run.impact,
-        .is_loss_tolerated = run.impact.any() && !reports::has_forbidden_loss(run.statistics)};
+        .is_loss_tolerated = run.impact.any() && !reports::has_forbidden_loss(run.statistics),
+        .variant = violation.variant};
     // A failure is a finding even if its file cannot be written.
     Result<std::string> command = std::string();
     if (tally_.lists_more_of(cause)) {

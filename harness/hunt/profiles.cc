@@ -10,17 +10,36 @@
 #include "harness/system.h"
 
 namespace faultline::harness {
+namespace {
 
-std::vector<Scenario> built_in_profiles(const System& system) {
+constexpr std::string_view folder_of_libraries = "hunt/libraries/";
+
+std::vector<Scenario> profiles_in_files(const System& system,
+                                        bool (*is_wanted)(std::string_view path)) {
   std::vector<Scenario> profiles;
   for (const ScenarioFile& file : system.catalog().scenarios) {
-    if (file.path != "random.toml" && !file.path.starts_with("hunt/")) continue;
+    if (!is_wanted(file.path)) continue;
     ReadScenario read =
         read_scenario(system, file.text, std::filesystem::path(file.path).stem().string());
     ENSURE(read.problems.empty());
     for (Scenario& variant : system.hunting().variants_of(read.scenario))
       profiles.push_back(std::move(variant));
   }
+  return profiles;
+}
+
+}  // namespace
+
+std::vector<Scenario> library_profiles(const System& system) {
+  return profiles_in_files(
+      system, [](std::string_view path) { return path.starts_with(folder_of_libraries); });
+}
+
+std::vector<Scenario> built_in_profiles(const System& system) {
+  std::vector<Scenario> profiles = profiles_in_files(system, [](std::string_view path) {
+    return path == "random.toml" ||
+           (path.starts_with("hunt/") && !path.starts_with(folder_of_libraries));
+  });
 
   // The first profiles get the first runs. random.toml comes last, because its runs are the
   // longest.

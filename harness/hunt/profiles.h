@@ -12,6 +12,9 @@ namespace faultline::harness {
 /// Returns the system's built-in hunting profiles. If it has none, returns a default scenario with
 /// the system's usual faults.
 std::vector<Scenario> built_in_profiles(const System& system);
+/// Returns the built-in profiles in which a client library is the suspect. A hunt takes them only
+/// if it is asked to, because their findings are not the system's.
+std::vector<Scenario> library_profiles(const System& system);
 
 /// Returns whether any run of the scenario can have a fault.
 bool has_faults(const Scenario& scenario);

@@ -26,7 +26,7 @@ static void list_fields(const JsonFields& field, RunCost& it) {
 }
 
 static void list_fields(const JsonFields& field, HuntViolation& it) {
-  field("symptoms", it.symptoms)("rule", it.rule)("sentence", it.sentence);
+  field("symptoms", it.symptoms)("rule", it.rule)("variant", it.variant)("sentence", it.sentence);
 }
 
 static void list_fields(const JsonFields& field, HuntOutcome& it) {
@@ -35,7 +35,7 @@ static void list_fields(const JsonFields& field, HuntOutcome& it) {
   field("has_failed_check", it.has_failed_check);
   field("has_excused_exit", it.has_excused_exit)("refusal", it.refusal)("impact", it.impact);
   field("statistics", it.statistics)("symptoms", it.symptoms)("rule", it.rule);
-  field("sentence", it.sentence)("further", it.further);
+  field("variant", it.variant)("sentence", it.sentence)("further", it.further);
 }
 
 namespace {
@@ -112,20 +112,25 @@ std::string result_of(const harness::RunResult& result, const Coverage& coverage
       continue;
     std::string symptom = hunted_symptom(finding, result.sampled);
     const auto same = std::ranges::find_if(violations, [&](const HuntViolation& known) {
-      return checkers::is_self_contained(finding.anomaly)
-                 ? known.symptoms.front() == symptom
-                 : !checkers::is_self_contained(known.rule);
+      if (checkers::is_self_contained(finding.anomaly)) return known.symptoms.front() == symptom;
+      // A library's mistakes do not follow from each other.
+      if (checkers::blames_library(finding.anomaly)) return known.rule == finding.anomaly;
+      return !checkers::is_self_contained(known.rule) && !checkers::blames_library(known.rule);
     });
     if (same == violations.end()) {
-      violations.push_back(
-          {{std::move(symptom)}, finding.anomaly, to_text(finding.sentence, result.history.names)});
-    } else if (std::ranges::count(same->symptoms, symptom) == 0) {
+      violations.push_back({{std::move(symptom)},
+                            finding.anomaly,
+                            finding.variant,
+                            to_text(finding.sentence, result.history.names)});
+    } else if (!checkers::blames_library(same->rule) &&
+               std::ranges::count(same->symptoms, symptom) == 0) {
       same->symptoms.push_back(std::move(symptom));
     }
   }
   if (!violations.empty()) {
     outcome.symptoms = violations.front().symptoms;
     outcome.rule = violations.front().rule;
+    outcome.variant = violations.front().variant;
     outcome.sentence = violations.front().sentence;
     outcome.further.assign(violations.begin() + 1, violations.end());
   }

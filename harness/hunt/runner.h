@@ -23,6 +23,7 @@ namespace faultline::harness {
 struct HuntViolation {
   std::vector<std::string> symptoms;
   std::string rule;
+  std::string variant;
   std::string sentence;
 };
 
@@ -46,8 +47,10 @@ struct HuntOutcome {
   // These fields mean the same as in Cause. They are empty unless the run failed.
   std::vector<std::string> symptoms;
   std::string rule;
+  std::string variant;
   std::string sentence;
-  std::vector<HuntViolation> further;  // The run's other causes (checkers::is_self_contained()).
+  /// The run's other causes: self-contained findings, and the further rules that a library breaks.
+  std::vector<HuntViolation> further;
 };
 
 /// The outcomes in the order of the runs. A run that was not made has nullopt.

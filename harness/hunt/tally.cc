@@ -14,12 +14,17 @@
 
 namespace faultline::harness {
 
+static void list_fields(const JsonFields& field, Repetition& it) {
+  field.required()("outcome", it.outcome)("sentence", it.sentence);
+}
+
 static void list_fields(const JsonFields& field, Cause& it) {
   field.required()("symptoms", it.symptoms)("rule", it.rule)("sentence", it.sentence);
   field.required()("profile", it.profile)("strategy", it.strategy)("first_run", it.first_run);
   field.required()("first_seconds", it.first_seconds)("failures", it.failures)("folder", it.folder);
   field.required()("impact", it.impact)("all_symptoms", it.all_symptoms);
   field("loss_tolerated", it.is_loss_tolerated)("failed_runs", it.failed_runs);
+  field("variant", it.variant)("repetition", it.repetition);
 }
 
 static void list_fields(const JsonFields& field, HuntShard& it) {
@@ -61,6 +66,7 @@ reports::Part part_of_cause(const Cause& cause, const std::string& folder) {
   reports::Part part = reports::Part::not_passed(cause.symptoms.front(), reports::Outcome::failed,
                                                  cause.with_impact(cause.sentence));
   part.rule = cause.rule;
+  if (cause.repetition) part.reason += ". " + cause.repetition->sentence;
   if (!cause.folder.empty()) part.details = folder + "/" + cause.folder;
   return part;
 }
@@ -89,6 +95,26 @@ reports::Part part_without_findings(const Tally& tally) {
 
 bool gets_report(std::string_view rule) {
   return rule != endless_run && !checkers::is_self_contained(rule);
+}
+
+Repetition Repetition::seen_on(const std::string& cluster) {
+  return {
+      "repeated",
+      fmt::format("Repeated on the real brokers of {}, so the library is the suspect.", cluster)};
+}
+
+Repetition Repetition::absent_on(const std::string& cluster, const std::string& runs) {
+  return {"only-simulated",
+          fmt::format("Seen only on Faultline's broker, and not in {} on the real brokers of {}. "
+                      "So Faultline's broker is the suspect.",
+                      runs, cluster)};
+}
+
+Repetition Repetition::not_tried(const std::string& why) {
+  return {"not-tried",
+          fmt::format("Not tried on real brokers, because {}. So Faultline's broker may be the "
+                      "cause, and not the library.",
+                      why)};
 }
 
 std::string Cause::with_impact(const std::string& text) const {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -25,6 +26,16 @@ inline constexpr std::string_view endless_run = "endless-run";
 /// that says itself how to repeat it.
 bool gets_report(std::string_view rule);
 
+/// Whether a library's finding also appears beside a real cluster (repetition.h).
+struct Repetition {
+  std::string outcome;  // "repeated", "only-simulated" or "not-tried"
+  std::string sentence;
+
+  static Repetition seen_on(const std::string& cluster);
+  static Repetition absent_on(const std::string& cluster, const std::string& runs);
+  static Repetition not_tried(const std::string& why);
+};
+
 /// A group of failures that have the same cause, as far as their findings show.
 struct Cause {
   /// The rules that the first failure broke, with causes before their consequences. For a crash,
@@ -43,6 +54,8 @@ struct Cause {
   std::set<std::string> all_symptoms{};           // The symptoms of all failures with this cause.
   bool is_loss_tolerated = false;                 // Whether the profile allows `impact`.
   std::vector<reports::FailedRun> failed_runs{};  // See Tally::lists_more_of().
+  std::string variant{};                          // That of the finding for `rule`.
+  std::optional<Repetition> repetition{};         // Only a library's finding has this.
 
   /// Returns `text` after the impact, if there is one that the profile does not allow.
   std::string with_impact(const std::string& text) const;

@@ -19,6 +19,11 @@ namespace {
 
 using Extent = InvestigateOptions::Shrinking;
 
+// Such runs are so expensive that their number limits the search, and not the time.
+bool has_costly_runs(const Failure& failure) {
+  return has_episodes(failure.scenario) || checkers::blames_library(failure.rule);
+}
+
 Result<Shrunk> shrink_failure(const Failure& found, const InvestigateOptions& options) {
   const auto deadline = std::chrono::steady_clock::now() + options.budget * 2 / 3;
   ShrinkOptions search{.rule = found.rule, .jobs = options.jobs, .max_tries = options.max_tries};
@@ -31,7 +36,7 @@ Result<Shrunk> shrink_failure(const Failure& found, const InvestigateOptions& op
   };
   search.is_out_of_time = options.is_out_of_time;
   const bool is_limited = options.shrinking == Extent::within_budget;
-  const bool counts_runs = has_episodes(found.scenario);
+  const bool counts_runs = has_costly_runs(found);
   if (is_limited && counts_runs) search.runs_max = options.episode_runs_max;
   search.stop = [&] {
     return options.stop() ||
@@ -149,7 +154,7 @@ Result<Failure> investigate(Failure failure, const InvestigateOptions& options) 
   const auto started = std::chrono::steady_clock::now();
   TRY(failure.scenario.system->hosting().prepare(failure.scenario));
   Duration budget = options.budget;
-  if (has_episodes(failure.scenario) && options.episode_runs_max == 0) budget = {};
+  if (has_costly_runs(failure) && options.episode_runs_max == 0) budget = {};
   if (options.shrinking == Extent::to_the_end ||
       (options.shrinking == Extent::within_budget && budget > Duration{})) {
     const Result<Shrunk> shrunk = shrink_failure(failure, options);

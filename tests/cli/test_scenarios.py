@@ -17,7 +17,8 @@ LARGE = {
 FILES = [
     file
     for file in sorted(SCENARIOS.rglob("*.toml"))
-    if file.parent.name not in ("hunt", "known-bugs") and file.stem not in LARGE
+    if {"hunt", "known-bugs"}.isdisjoint(file.relative_to(SCENARIOS).parts)
+    and file.stem not in LARGE
 ]
 FAILING = [file for file in FILES if "expect" in tomllib.loads(file.read_text())]
 PASSING = [file for file in FILES if file not in FAILING]

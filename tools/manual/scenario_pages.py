@@ -210,7 +210,7 @@ def profiles_page(root: Path) -> str:
     blocks = []
     for folder in sorted((root / "scenarios").glob("**/hunt")):
         rows = []
-        for file in sorted(folder.glob("*.toml")):
+        for file in sorted(folder.rglob("*.toml")):
             opening = takewhile(lambda line: line.startswith("# "), file.read_text().splitlines())
             rows.append([code(file.stem), plain(" ".join(line[2:] for line in opening))])
         blocks += [f"## `{folder.relative_to(root)}`", table(["profile", "what it tests"], rows)]

@@ -185,6 +185,9 @@ TEST_CASE("written scenarios: what the hunt makes of a profile with programs is 
   for (const Scenario& profile : built_in_profiles(application_system())) {
     if (has_programs(profile)) check_hunted(profile, random);
   }
+  const std::vector<Scenario> of_libraries = library_profiles(application_system());
+  CHECK_FALSE(of_libraries.empty());
+  for (const Scenario& profile : of_libraries) check_hunted(profile, random);
 }
 
 TEST_CASE("written scenarios: the hunt varies a cluster's workload as it does without app") {
