@@ -455,6 +455,10 @@ std::vector<Expectation> first_expectations(const Scenario& scenario, const Scen
 
 const Result<Prepared, BaselineFailure>& prepare_applications(const Scenario& sampled,
                                                               const OnStatus& on_status) {
+  static const OrFailure<Prepared> of_library = Error(
+      Errc::unsupported, "this command needs an application, and the scenario tests a library");
+  if (cluster().tests_library(sampled)) return of_library;
+
   Scenario fault_free(*sampled.system);
   fault_free.name = "baseline";
   fault_free.duration = 1s;

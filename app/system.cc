@@ -79,6 +79,10 @@ void ApplicationSystem::sample(SampledScenario& drawn) const {
 }
 
 bool ApplicationSystem::can_reach(const Probe& probe, const Scenario& scenario) const {
+  if (const RequestKind* const kind = kind_with_probe(probe.name);
+      probe.on_client && cluster().tests_library(scenario))
+    return kind == &request_kinds::other_request ||
+           std::ranges::contains(cluster().request_kinds(), kind);
   const bool is_request_probe = probe.name == restore_probe.name ||
                                 probe.name == takeover_probe.name ||
                                 kind_with_probe(probe.name) != nullptr;

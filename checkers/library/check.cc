@@ -129,7 +129,7 @@ struct Recoveries {
 };
 
 std::string outcome_in_words(const Call& call) {
-  if (!call.ended) return "never ended";
+  if (!call.ended) return "was still open";
   if (call.error.empty()) return "returned nothing";
   return "failed with " + call.error.front() +
          (call.error_text.empty() ? "" : " (" + call.error_text + ")");

@@ -17,9 +17,6 @@ class LibraryFindings {
   /// `variant` has no number or name that differs between runs. `calls` become the witness.
   void add(std::string_view rule, const std::string& variant, std::size_t client,
            const Sentence& what, Sighting seen, const std::vector<std::size_t>& calls = {});
-  bool has(std::string_view rule, const std::string& variant) const {
-    return known_.contains({rule, variant});
-  }
   std::vector<Finding> take() && { return std::move(findings_); }
 
  private:
@@ -38,7 +35,7 @@ Time end_of_process(const History& history, const Client& client);
 /// Returns when `allowed` has passed since `from` for the client, whose stalls do not count.
 Time deadline_for(const History& history, const Client& client, Time from, Duration allowed);
 
-// Each rule is in the file of its name. The functions add their findings in the order of time.
+// These two rules have files of their own.
 void check_callbacks(const History& history, LibraryFindings& findings);
 void check_floods(const History& history, LibraryFindings& findings);
 

@@ -67,40 +67,54 @@ std::int64_t attempts_of_calls(const History& history, const Client& client,
   return attempts;
 }
 
-void check_series(const History& history, std::size_t sender, const std::string& type,
-                  const std::vector<Time>& sent, LibraryFindings& findings) {
+struct Flood {
+  Sighting window;
+  std::int64_t count = 0;
+  std::int64_t allowed = 0;
+};
+
+/// Returns the window with the most requests, of those that have too many.
+std::optional<Flood> worst_flood(const History& history, std::size_t sender,
+                                 const std::vector<Time>& sent) {
   const Client& client = history.clients[sender];
   const Duration length = std::max(flood_window_min, backoffs_in_window * client.backoff);
   const std::int64_t of_brokers = history.brokers * attempts_in(length, client);
 
+  std::optional<Flood> worst;
   for (auto first = sent.begin(); first != sent.end();
        first = std::upper_bound(first, sent.end(), after(*first, length / steps_in_window))) {
     const auto behind = std::upper_bound(first, sent.end(), after(*first, length));
     const std::int64_t count = behind - first;
-    if (count <= flood_margin * of_brokers) continue;
+    if (count <= (worst ? worst->count : flood_margin * of_brokers)) continue;
 
     const Sighting window{*first, *(behind - 1)};
-    std::vector<std::size_t> calls = calls_during(history, sender, window);
-    const std::int64_t allowed =
-        flood_margin * (of_brokers + attempts_of_calls(history, client, calls, window));
-    if (count <= allowed) continue;
-
-    // The call that was open for longest is the likeliest reason.
-    const auto longest = std::ranges::max_element(calls, {}, [&](std::size_t index) {
-      const Call& call = history.calls[index];
-      return std::min(call.ended.value_or(no_deadline), window.at) -
-             std::max(call.began, window.from);
-    });
-    Sentence what =
-        say("it sent {} {} requests that did no work, from {} to {}. Its back-off of {} allows {}",
-            count, type, part::Instant{window.from}, part::Instant{window.at},
-            length_in_words(client.backoff), allowed);
-    if (longest != calls.end()) {
-      what += say(". Meanwhile it was in {}", call_in_words(history.calls[*longest]));
-      calls = {*longest};
-    }
-    return findings.add(anomaly::request_flood, type, sender, what, window, calls);
+    const std::int64_t of_calls =
+        attempts_of_calls(history, client, calls_during(history, sender, window), window);
+    const std::int64_t allowed = flood_margin * (of_brokers + of_calls);
+    if (count > allowed) worst = {window, count, allowed};
   }
+  return worst;
+}
+
+void report_flood(const History& history, std::size_t sender, const std::string& type,
+                  const Flood& flood, LibraryFindings& findings) {
+  const Sighting& window = flood.window;
+  Sentence what =
+      say("it sent {} {} requests that did no work, from {} to {}. Its back-off of {} allows {}",
+          flood.count, type, part::Instant{window.from}, part::Instant{window.at},
+          length_in_words(history.clients[sender].backoff), flood.allowed);
+
+  // The call that was open for longest is the likeliest reason.
+  const std::vector<std::size_t> calls = calls_during(history, sender, window);
+  const auto longest = std::ranges::max_element(calls, {}, [&](std::size_t index) {
+    const Call& call = history.calls[index];
+    return std::min(call.ended.value_or(no_deadline), window.at) -
+           std::max(call.began, window.from);
+  });
+  if (longest == calls.end())
+    return findings.add(anomaly::request_flood, type, sender, what, window);
+  what += say(". Meanwhile it was in {}", call_in_words(history.calls[*longest]));
+  findings.add(anomaly::request_flood, type, sender, what, window, {*longest});
 }
 
 }  // namespace
@@ -116,8 +130,9 @@ void check_floods(const History& history, LibraryFindings& findings) {
   for (const auto& [key, sent] : series) {
     const auto& [process, client_id, type] = key;
     const std::optional<std::size_t> sender = sender_of(history, process, client_id);
-    if (sender && history.clients[*sender].backoff > Duration{})
-      check_series(history, *sender, type, sent, findings);
+    if (!sender || history.clients[*sender].backoff == Duration{}) continue;
+    if (const std::optional<Flood> flood = worst_flood(history, *sender, sent))
+      report_flood(history, *sender, type, *flood, findings);
   }
 }
 

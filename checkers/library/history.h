@@ -25,7 +25,6 @@ struct Stall {
 /// One start of the workload.
 struct Process {
   std::string node;
-  Time began{};
   std::optional<Time> ended{};
   std::string exit{};  // How it has ended, if no fault was the reason.
 };

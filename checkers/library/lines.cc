@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/check.h"
+#include "base/names/printable.h"
 
 namespace faultline::checkers::library {
 namespace {
@@ -22,6 +23,12 @@ constexpr auto kinds_of_lines =
                                                              {"records", Event::Kind::records},
                                                              {"broken", Event::Kind::broken}});
 
+// Findings quote these texts, so none may move a terminal's cursor or fill a page.
+std::string quotable_text(const nlohmann::json& string) {
+  constexpr std::size_t bytes_max = 1000;
+  return printable(truncated_name(string.get_ref<const std::string&>(), bytes_max));
+}
+
 }  // namespace
 
 /// The members of one line. One that is null counts as absent.
@@ -33,7 +40,7 @@ class LineReader::Members {
 
   Result<std::string> text(const char* name) const {
     if (!member(name).is_string()) return expected(name, "a string");
-    return member(name).get<std::string>();
+    return quotable_text(member(name));
   }
   Result<std::string> optional_text(const char* name) const {
     return has(name) ? text(name) : std::string();
@@ -44,7 +51,9 @@ class LineReader::Members {
     const auto is_string = [](const nlohmann::json& item) { return item.is_string(); };
     if (!list.is_array() || !std::all_of(list.begin(), list.end(), is_string))
       return expected(name, "a list of strings");
-    return list.get<std::vector<std::string>>();
+    std::vector<std::string> all;
+    for (const nlohmann::json& item : list) all.push_back(quotable_text(item));
+    return all;
   }
 
   Result<std::int64_t> id() const {
@@ -71,8 +80,8 @@ class LineReader::Members {
     std::string words;
     for (const auto& [key, value] : all.items()) {
       if (value.is_structured()) return expected("settings", "only strings, numbers and booleans");
-      words += fmt::format("{}{}={}", words.empty() ? "" : ", ", key,
-                           value.is_string() ? value.get<std::string>() : value.dump());
+      words += fmt::format("{}{}={}", words.empty() ? "" : ", ", printable(key),
+                           value.is_string() ? quotable_text(value) : value.dump());
     }
     return words;
   }

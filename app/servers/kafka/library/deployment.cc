@@ -37,14 +37,15 @@ Expectation expectation_of_library(const Scenario& scenario) {
 reports::Operation operation_of(const library::History& history, const library::Call& call) {
   const library::Client& client = history.clients[call.client];
   const library::Process& process = history.processes[client.process];
-  reports::Operation operation{.lane = process.node,
-                               .begin = call.began,
-                               .end = call.ended.value_or(process.ended.value_or(history.end)),
-                               .text = fmt::format("{} of {}", call.function, client.name),
-                               .gist = call.function};
+  reports::Operation operation{
+      .lane = process.node,
+      .begin = call.began,
+      .end = call.ended.value_or(process.ended.value_or(history.end)),
+      .text = fmt::format("called {} of {}, which", call.function, client.name),
+      .gist = call.function};
   if (!call.ended) {
     operation.outcome = checkers::Outcome::indefinite;
-    operation.text += " never ended";
+    operation.text += " did not end";
   } else if (!call.error.empty()) {
     operation.outcome = checkers::Outcome::fail;
     operation.text += " failed with " + call.error.front();
@@ -217,7 +218,7 @@ class LibraryDeployment final : public Deployment {
       const ProgramStart& start = trace_.starts[index];
       library::Process& process = history_.processes[index];
       if (process.ended) continue;
-      process = {start.node, run_.since_begin(start.began)};
+      process.node = start.node;
       if (start.ended) process.ended = run_.since_begin(*start.ended);
       if (start.exit && !start.terminated) process.exit = last_words_of(start);
     }
@@ -261,8 +262,10 @@ class LibraryDeployment final : public Deployment {
       };
       Duration gained = std::min(reading.monotonic - last.monotonic, reading.wall - last.wall);
       if (std::ranges::any_of(faults, slows_it)) gained = std::min(gained, Duration{});
+      // After a jump back, the library's earlier timers are late until the clock has caught up.
       if (const Duration lost = reading.world - last.world - gained; lost > Duration{})
-        history_.stalls.push_back({node.name(), last.world, reading.world, lost});
+        history_.stalls.push_back(
+            {node.name(), last.world, std::max(reading.world, last.world + lost), lost});
     }
   }
 
@@ -275,6 +278,7 @@ class LibraryDeployment final : public Deployment {
     library::Checked checked = library::check(history_);
     for (const library::Call& call : history_.calls)
       run_.result.operations.push_back(operation_of(history_, call));
+    run_.result.service.emplace();  // The time of a call, such as a poll, is no latency.
     for (const auto& [set, count] : checked.examined) run_.count(*set, count);
     run_.result.metrics.push_back({"library_clients", "clients", history_.clients.size()});
     run_.result.metrics.push_back({"library_calls", "calls", history_.calls.size()});
