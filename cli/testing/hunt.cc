@@ -307,7 +307,7 @@ std::string probes_text(const harness::Tally& tally) {
 }
 
 void print_hunt(const TestProgram& program, const harness::Tally& tally, const std::string& folder,
-                bool cut_short, const reports::Conclusion& concluded) {
+                bool omits_probes, const reports::Conclusion& concluded) {
   fmt::print("{}\n", headline_for(stdout, concluded, tally.impact.any()));
   if (tally.impact.any() && tally.causes.empty())
     fmt::print("The profiles allow that loss, so it is no finding.\n");
@@ -328,8 +328,10 @@ void print_hunt(const TestProgram& program, const harness::Tally& tally, const s
   if (tally.excused > 0) conditions.push_back({"not demanded", tally.excused_text()});
   fmt::print("{}", reports::rows_text(conditions));
 
-  // A hunt that stopped at its first finding has not looked for the other probes.
-  std::vector<std::string> missed = cut_short ? std::vector<std::string>() : tally.never_reached();
+  // A hunt that stopped at its first finding has not looked for the other probes, and one that
+  // tests a library does not look for those of the brokers.
+  std::vector<std::string> missed =
+      omits_probes ? std::vector<std::string>() : tally.never_reached();
   if (!missed.empty()) fmt::print("\nnever reached:\n");
   for (const harness::System* system : program.systems) {
     for (const Probe* probe : system->catalog().probes) {
@@ -363,7 +365,8 @@ ExitCode conclude_hunt(const HuntOptions& options, const harness::Tally& tally,
 
   const auto print = [&](const reports::Conclusion& concluded) {
     if (options.json) return fmt::print("{}", harness::tally_json(tally, concluded));
-    print_hunt(options.program, tally, folder, options.first && !tally.causes.empty(), concluded);
+    const bool omits_probes = (options.first && !tally.causes.empty()) || !options.library.empty();
+    print_hunt(options.program, tally, folder, omits_probes, concluded);
   };
   return conclude(std::move(conclusion), options.ci, "hunt", tally.seconds, print);
 }

@@ -18,8 +18,11 @@ Result<std::vector<std::string>> profiles_of_library(const harness::System& syst
   };
 
   const std::string prefix = "library-" + library + "-";
+  const std::vector<harness::Scenario> profiles = harness::library_profiles(system);
+  if (profiles.empty())
+    return refusal(Errc::unsupported, "this needs the system kafka, in a build with `app`");
   std::vector<std::string> names;
-  for (const harness::Scenario& profile : harness::library_profiles(system)) {
+  for (const harness::Scenario& profile : profiles) {
     if (profile.name.starts_with(prefix)) names.push_back(profile.name);
   }
   if (names.empty())

@@ -69,11 +69,12 @@ struct Profile {
   std::uint64_t events = 0;
   RunCost cost{};
   const bool has_programs = topology_of(*scenario).has_server_programs;
+  const bool is_timed = has_programs || has_suspect_library(*scenario);
   const bool needs_fault = needs_effective_fault(*scenario);
 
   /// Until the cost of a program is known, each job gets one run.
   std::uint64_t runs_per_round() const {
-    if (!has_programs) return runs_per_job;
+    if (!is_timed) return runs_per_job;
     if (finished == refused) return 1;
     const double seconds = cost.set_up_seconds + cost.other_seconds;
     return seconds < long_run_seconds * static_cast<double>(finished) ? runs_per_job
@@ -88,7 +89,7 @@ struct Profile {
   /// not. A profile with timing guarantees has few distinct runs, so its work counts several times.
   /// The start of a program makes few events, so such a profile counts by its time.
   std::uint64_t work() const {
-    if (has_programs && finished > 0) {
+    if (is_timed && finished > 0) {
       const double seconds = cost.set_up_seconds + cost.other_seconds;
       return static_cast<std::uint64_t>(events_per_real_second * seconds) * planned / finished;
     }

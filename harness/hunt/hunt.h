@@ -5,7 +5,7 @@
 // A hunt runs in rounds, and processes the results in the order in which the runs were planned. So
 // the same options, corpus and build give the same runs, and the clock decides only how many. No
 // choice depends on which known bug is armed. Only a profile whose servers are programs is also
-// fitted to what its runs have cost (episodes.h).
+// fitted to what its runs have cost (episodes.h). It and a library's profile share by the clock.
 #pragma once
 
 #include <array>

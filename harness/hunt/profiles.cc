@@ -54,6 +54,11 @@ std::vector<Scenario> built_in_profiles(const System& system) {
   return {usual};
 }
 
+bool has_suspect_library(const Scenario& scenario) {
+  const checkers::Rule& rule = checkers::rule_of(checkers::anomaly::call_overdue);
+  return scenario.system->applies_rule(scenario, rule).value_or(false);
+}
+
 bool has_faults(const Scenario& scenario) {
   return !scenario.faults.empty() ||
          (!scenario.chaos.families.empty() && scenario.chaos.intensity.numerator > 0);

@@ -16,6 +16,9 @@ std::vector<Scenario> built_in_profiles(const System& system);
 /// if it is asked to, because their findings are not the system's.
 std::vector<Scenario> library_profiles(const System& system);
 
+/// Returns whether a client library is the scenario's suspect.
+bool has_suspect_library(const Scenario& scenario);
+
 /// Returns whether any run of the scenario can have a fault.
 bool has_faults(const Scenario& scenario);
 

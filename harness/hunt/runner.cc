@@ -12,6 +12,7 @@
 #include "harness/campaign/branching.h"
 #include "harness/campaign/seed_report.h"
 #include "harness/campaign/watchdog.h"
+#include "harness/hunt/profiles.h"
 #include "harness/hunt/tally.h"
 #include "harness/run/coverage.h"
 #include "harness/run/run.h"
@@ -196,7 +197,8 @@ Result<HuntOutcomes> Runner::run(std::span<const Attempt> attempts) const {
   return collect(*this, attempts.size(), [&](harness::PoolEvents events) {
     events.on_result = [&, take = events.on_result](std::uint64_t index, const std::string& text) {
       take(index, text);
-      if (topology_of(attempts[index].scenario).has_server_programs)
+      const Scenario& scenario = attempts[index].scenario;
+      if (topology_of(scenario).has_server_programs || has_suspect_library(scenario))
         on_outcome(attempts[index], decode_outcome(text));
     };
     return harness::run_in_workers({0, attempts.size() - 1}, jobs, work, events);

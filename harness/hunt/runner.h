@@ -60,7 +60,7 @@ struct Runner {
   unsigned jobs = 1;
   bool until_failure = false;  // Stop waiting for the other runs once one has failed.
   std::function<bool()> stop;  // The runner polls this function several times a second.
-  /// run() calls this as soon as a run with servers that are programs has ended.
+  /// run() calls this as soon as a run has ended whose servers or whose suspect are programs.
   std::function<void(const Attempt&, const HuntOutcome&)> on_outcome = [](const Attempt&,
                                                                           const HuntOutcome&) {};
 
