@@ -126,16 +126,19 @@ Result<Failure> investigate_library(const Failure& found, Cause& cause, Investig
   const std::string artifact = std::exchange(why.out, {});
   why.budget = 1ns;  // Shrinking counts its runs, and no time is left for experiments.
   Failure shrunk = TRY(investigate(found, why));
+  std::optional<Attempt> on_cluster;
   if (real_cluster != nullptr) {
     why.on_progress("repeating it on " + real_cluster->name, 0);
     const RepeatedFinding repeated =
         repeat_on(*real_cluster, cause,
                   {sample(shrunk.scenario, shrunk.seed).scenario, shrunk.seed}, why.jobs, why.stop);
     cause.repetition = repeated.repetition;
-    if (repeated.run) TRY(save_attempt(artifact + "-repeated.toml", *repeated.run));
+    on_cluster = repeated.run;
   }
   shrunk.origin += (shrunk.origin.empty() ? "" : " ") + cause.repetition->sentence;
-  return investigate(shrunk, {.out = artifact, .must_fail = false});
+  Failure reported = TRY(investigate(shrunk, {.out = artifact, .must_fail = false}));
+  if (on_cluster) TRY(save_attempt(fs::path(artifact) / file_of_repetition, *on_cluster));
+  return reported;
 }
 
 }  // namespace

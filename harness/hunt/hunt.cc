@@ -63,13 +63,15 @@ struct Profile {
   std::uint64_t beyond_model = 0;  // The runs whose faults have left them without a verdict.
   /// The [[fault]] tables that have had no effect so far: their descriptions, by id.
   std::map<std::string, std::string> missed_faults{};
+  std::uint64_t vacuous = 0;
   std::uint64_t refused = 0;
   std::string last_refusal{};
   bool is_given_up = false;
   std::uint64_t events = 0;
   RunCost cost{};
   const bool has_programs = topology_of(*scenario).has_server_programs;
-  const bool is_timed = has_programs || has_suspect_library(*scenario);
+  const bool has_library = has_suspect_library(*scenario);
+  const bool is_timed = has_programs || has_library;
   const bool needs_fault = needs_effective_fault(*scenario);
 
   /// Until the cost of a program is known, each job gets one run.
@@ -230,8 +232,10 @@ class Hunt {
   void note_untested() {
     for (const Profile& profile : profiles_) {
       const std::string& name = profile.scenario->name;
+      // One workload of a library says nothing about another that cannot run.
+      const bool is_broken = profile.has_library && profile.vacuous > 0;
       const bool is_missed =
-          profile.passed == 0 && (options_.own_profiles.contains(name) ||
+          profile.passed == 0 && (options_.own_profiles.contains(name) || is_broken ||
                                   (tally_.passed == 0 && profile.idle + profile.beyond_model > 0));
       if (is_missed && profile.beyond_model > 0) {
         if (tally_.undecided == 0)
@@ -249,7 +253,10 @@ class Hunt {
 
   Result<> count_evidence(Profile& profile, const Attempt& attempt, const HuntOutcome& run) {
     for (const std::string& id : run.effective_faults) profile.missed_faults.erase(id);
-    if (run.verdict == RunResult::Outcome::vacuous) ++tally_.vacuous;
+    if (run.verdict == RunResult::Outcome::vacuous) {
+      ++tally_.vacuous;
+      ++profile.vacuous;
+    }
     if (run.verdict == RunResult::Outcome::unknown && run.undecided.empty()) ++profile.beyond_model;
     if (run.verdict == RunResult::Outcome::valid) {
       const bool is_idle = run.effective_faults.empty() && profile.needs_fault;

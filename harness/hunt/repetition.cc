@@ -30,22 +30,24 @@ RepeatedFinding repeat_on(const Scenario& cluster, const Cause& cause, const Att
     candidates.push_back({&scenario, failure.seed + offset});
 
   std::optional<std::uint64_t> seed;
-  std::int64_t judged = 0;
+  std::int64_t decided = 0;
   const auto take = [&](std::size_t index, const RunOutcome& outcome) {
     if (!seed && std::ranges::contains(outcome.reasons, Reason{cause.rule, cause.variant}))
       seed = candidates[index].seed;
     if (outcome.crash.empty() && !outcome.has(anomaly::not_checked) &&
         !outcome.has(anomaly::vacuous))
-      ++judged;
+      ++decided;
   };
   run_candidates(candidates, jobs, outcome_of_run,
                  {.on_outcome = take, .on_tick = [] {}, .enough = [&] { return seed || stop(); }});
 
-  if (seed) return {Repetition::seen_on(cluster.name), Attempt{std::move(scenario), *seed}};
-  if (stop()) return {Repetition::not_tried("the hunt was interrupted")};
-  if (judged == 0)
-    return {Repetition::not_tried(fmt::format("no run on {} had a verdict", cluster.name))};
-  return {Repetition::absent_on(cluster.name, counted(judged, "run"))};
+  const Attempt run{scenario, seed.value_or(failure.seed)};
+  if (seed) return {Repetition::seen_on(cluster.name), run};
+  if (stop()) return {Repetition::not_tried("the hunt was interrupted"), run};
+  if (decided > 0) return {Repetition::absent_on(cluster.name, counted(decided, "run")), run};
+  return {Repetition::not_tried(fmt::format("no run on {} had a verdict (a run of {} shows why)",
+                                            cluster.name, file_of_repetition)),
+          run};
 }
 
 }  // namespace faultline::harness

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 
 #include "harness/hunt/strategies.h"
 #include "harness/hunt/tally.h"
@@ -13,9 +14,12 @@ namespace faultline::harness {
 /// tried.
 inline constexpr std::uint64_t repetition_runs_max = 5;
 
+/// The file for RepeatedFinding::run, in the folder of a report.
+inline constexpr const char* file_of_repetition = "on-cluster.toml";
+
 struct RepeatedFinding {
   Repetition repetition;
-  std::optional<Attempt> run{};  // The run on the cluster that has shown the finding.
+  std::optional<Attempt> run{};  // The run that has shown the finding, or else the first one.
 };
 
 /// Runs `failure` with the servers of `cluster`, until a run has the finding of `cause`.

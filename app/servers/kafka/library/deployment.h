@@ -1,6 +1,6 @@
 // A run in which a client library is the suspect. Its workload runs as an application does, behind
 // the same proxy. But it has no input and no baseline, because it prints its own history, which
-// checkers/library/ judges.
+// checkers/library/ checks.
 #pragma once
 
 #include <memory>

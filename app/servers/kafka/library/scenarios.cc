@@ -20,7 +20,7 @@ constexpr std::string_view seed_word = "{{seed}}";
 struct LibraryWorkload {
   std::string_view name;
   std::vector<std::string_view> libraries;
-  std::vector<ApiKey> requests;  // Faults are aimed at these, besides the lookups.
+  std::vector<ApiKey> requests;  // Faults target these, besides Metadata.
   /// It computes what its topics must hold, so nobody may delete them.
   bool needs_records = false;
 };
@@ -73,10 +73,9 @@ std::vector<std::string_view> retriable_errors(const FaultParameters& fault) {
   return names;
 }
 
-// The profile aims some families at Metadata, which each client sends. This function aims a copy of
-// those at each request of the workload. Together the copies come as often as their original.
-Named<FaultFamily> aimed_families(const Named<FaultFamily>& stated,
-                                  const LibraryWorkload& workload) {
+// Some families of the profile target Metadata, which each client sends. This function copies those
+// for each request of the workload. Together the copies come as often as their original.
+Named<FaultFamily> families_for(const Named<FaultFamily>& stated, const LibraryWorkload& workload) {
   const RequestProbes& original = *probes_of(ApiKey::metadata);
   std::vector<ApiKey> requests = workload.requests;
   requests.push_back(ApiKey::metadata);
@@ -151,7 +150,7 @@ std::vector<Scenario> library_variants(const Scenario& profile) {
   std::vector<Scenario> variants;
   for (const LibraryWorkload& workload : library_workloads()) {
     Scenario of_workload = profile;
-    of_workload.chaos.families = aimed_families(profile.chaos.families, workload);
+    of_workload.chaos.families = families_for(profile.chaos.families, workload);
     if (workload.needs_records) {
       std::erase_if(spec_of(of_workload).admins, [](const Admin& admin) {
         return std::ranges::contains(admin.actions, AdminAction::recreate_topic);
