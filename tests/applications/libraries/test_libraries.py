@@ -1,0 +1,182 @@
+"""Tests suspect = "library" and `hunt --library` with a fake library that has planted mistakes."""
+
+import json
+import os
+import pathlib
+import re
+import shlex
+import sys
+
+import pytest
+
+from applications.programs.test_broker_programs import cluster
+from support.program import faultline
+
+pytestmark = [pytest.mark.ci, pytest.mark.needs("app", "supervisor")]
+
+FAKE = [sys.executable, "-S", "-B", str(pathlib.Path(__file__).with_name("fake_library.py"))]
+LIVENESS = 3  # The exit status.
+RESET = '{ at = "2s", kind = "reset", node = "app" }'
+HELD = (
+    '{ at = "2s", kind = "hold_response", request = "FindCoordinator", node = "app", for = "5s" }'
+)
+ERRORS = (
+    '{ at = "2s", kind = "lasting_error", when = "before FindCoordinator", node = "actor", '
+    'error = "retriable", for = "2s" }'
+)
+
+
+@pytest.fixture(autouse=True)
+def in_folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
+def scenario(*faults, workload="administering", keys=""):
+    pathlib.Path("s.toml").write_text(f"""
+like = "kafka-4"
+duration = "8s"
+liveness.bound = "10s"
+topic = [{{ name = "in" }}]
+fault = [{", ".join(faults)}]
+
+[[program]]
+command = {json.dumps([*FAKE, workload, "{{seed}}"])}
+suspect = "library"
+{keys}
+""")
+    return "s.toml"
+
+
+def run(status, file, *options, mistakes=""):
+    ran = faultline(
+        *("run", file, "--no-shrink", "--jobs", 1, *options),
+        status=status,
+        variables={"FAKE_MISTAKES": mistakes},
+    )
+    return " ".join(ran.text.split())
+
+
+@pytest.mark.parametrize(
+    ("mistake", "fault", "rule", "words"),
+    [
+        ("waits", HELD, "call-overdue", r"find, which began at 2\.\d+ s with a timeout of 2 s"),
+        ("leaks", RESET, "undeclared-error", "with KeyError .* It declares only TimeoutError"),
+        ("repeats", RESET, "callback-order", "ended again at"),
+        ("gives-up", RESET, "no-recovery", "made no progress for 13.* 13 s are allowed"),
+        ("floods", ERRORS, "request-flood", r"sent \d+ FindCoordinator requests"),
+        ("miscounts", RESET, "broken-promise", '"the count is exact"'),
+        ("exits", RESET, "broken-promise", "ended by itself .*panic: no connection"),
+    ],
+)
+def test_a_planted_mistake_breaks_its_rule_and_no_other(mistake, fault, rule, words):
+    status = LIVENESS if rule in ("call-overdue", "no-recovery", "request-flood") else 1
+    text = run(status, scenario(fault, keys="parameters.seed = 7"), mistakes=mistake)
+    assert f"violated: {rule} in 1 of 1 seed" in text
+    assert re.search(f"fake 1.0, client c1 on app-0: .*{words}.* settings: seed=7", text)
+    assert f"found 1 {rule} counted" in text
+
+
+@pytest.mark.parametrize("fault", [HELD, RESET, ERRORS])
+def test_the_same_faults_show_nothing_without_a_mistake(fault):
+    run(0, scenario(fault))
+
+
+def test_a_busy_client_is_no_flood():
+    run(0, scenario(workload="busy"), "--set", "duration=2s")
+
+
+@pytest.mark.parametrize(
+    "stall", ['kind = "pause", for = "3s"', 'kind = "clock_freeze", for = "3s"']
+)
+def test_a_stall_of_the_program_excuses_only_its_own_length(stall):
+    def with_hold(length):
+        held = HELD.replace('"5s"', f'"{length}"')
+        return scenario(held, f'{{ at = "2500ms", node = "app", {stall} }}')
+
+    run(0, with_hold("9s"), "--set", "duration=12s")
+    text = run(LIVENESS, with_hold("9s"), "--set", "duration=12s", mistakes="waits")
+    assert re.search("call-overdue: .* Faults of its process explain 3 s", text)
+
+
+def test_each_seed_gives_the_workload_another_seed_and_replays():
+    def seed_in(seed):
+        text = run(1, scenario(RESET), "--seed", seed, mistakes="leaks")
+        return re.search(r"settings: seed=(\d+)", text)[1]
+
+    assert seed_in(1) == seed_in(1) != seed_in(2)
+
+
+def test_a_run_without_a_readable_history_or_a_success_is_not_valid():
+    assert 'expected an integer in "id"' in run(6, scenario(), mistakes="garbles")
+    text = run(1, scenario(workload="unknown"))
+    assert re.search("no call of the library succeeded.*there is no workload unknown", text)
+
+
+def test_the_keys_of_an_application_are_refused():
+    assert "prints its own history" in run(2, scenario(keys='reads = ["in"]'))
+    assert "expected a number" in run(2, scenario(keys='parameters.seed = "x"'))
+
+
+# --- the hunt ---
+
+
+def hunt(status, *options, mistakes=""):
+    command = pathlib.Path("faultline-client-java")
+    command.write_text(f'#!/bin/sh\nexec {shlex.join(FAKE)} "$@"\n')
+    command.chmod(0o755)
+    pathlib.Path("real.toml").write_text(cluster())
+    return faultline(
+        *("hunt", "--jobs", 1, *options),
+        status=status,
+        variables={"FAKE_MISTAKES": mistakes, "PATH": f"{os.getcwd()}:{os.environ['PATH']}"},
+    )
+
+
+def test_a_hunt_takes_the_workloads_that_the_library_lists():
+    tally = hunt(0, "--library", "java", "--runs", 4, "--json").json
+    assert tally["passed"] > 0
+    text = hunt(1, "--library", "java", "--first", "--no-reports", mistakes="leaks").text
+    assert "in library-java-administering" in text
+    assert "Not tried on real brokers, because --repeat-on is not given" in text
+
+
+def test_a_hunt_does_not_pass_if_one_workload_cannot_run():
+    text = hunt(1, "--library", "java", "--runs", 4, mistakes="boasts").text
+    assert "library-java-producing: no run proved anything" in text
+
+
+def test_a_hunt_refuses_a_library_that_it_cannot_run():
+    assert "no profile has this library" in hunt(2, "--library", "java@4.2.0").text
+    missing = faultline("hunt", "--library", "java", status=2, variables={"PATH": ""})
+    assert "`./dev hunt --library java` installs it" in missing.text
+    assert "missing.toml" in hunt(2, "--library", "java", "--repeat-on", "missing.toml").text
+
+
+def test_each_rule_that_one_run_breaks_is_a_finding_of_its_own():
+    file = scenario(RESET, ERRORS)
+    options = "--focus", file, "--runs", 1, "--no-reports", "--json"
+    causes = hunt(1, *options, mistakes="leaks floods").json["causes"]
+    assert [cause["symptoms"] for cause in causes] == [
+        ["undeclared-error: find fails with KeyError"],
+        ["request-flood: FindCoordinator"],
+    ]
+
+
+@pytest.mark.parametrize(
+    ("mistake", "outcome", "words"),
+    [
+        ("leaks", "repeated", "so the library is the suspect"),
+        ("blames-simulator", "only-simulated", "broker is the suspect"),
+    ],
+)
+def test_a_finding_is_repeated_on_the_real_cluster_before_the_library_is_blamed(
+    mistake, outcome, words
+):
+    options = "--focus", scenario(RESET), "--first", "--shrink-runs", 3
+    assert words in hunt(1, *options, "--repeat-on", "real.toml", mistakes=mistake).text
+    (cause,) = json.loads(pathlib.Path("hunt/hunt.json").read_text())["causes"]
+    assert cause["repetition"]["outcome"] == outcome
+    assert words in pathlib.Path("hunt", cause["folder"], "report.html").read_text()
+    again = pathlib.Path("hunt", cause["folder"], "on-cluster.toml")
+    seed = again.read_text().split()[2]
+    run(int(outcome == "repeated"), again, "--seed", seed, "--allow-commands", mistakes=mistake)

@@ -1,0 +1,1 @@
+faultline_test(library_calls DEPS library_checker)
