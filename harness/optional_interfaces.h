@@ -101,8 +101,8 @@ class Hosting {
   /// test. The detail is a message for the user.
   /// By default nothing is removed, and each server's function runs in a process of its own.
   virtual Result<std::vector<std::string>> fit_to_real_servers(Scenario& scenario) const;
-  /// Gives a scenario with episodes the programs of `cluster` before it is checked, because its
-  /// faults need those programs and their probes.
+  /// Gives a scenario the programs of `cluster` before it is checked, because it may need their
+  /// nodes, probes, actions and settings.
   virtual void borrow_programs(Scenario& /*scenario*/, const Scenario& /*cluster*/) const {}
   /// Gives `scenario` the servers of `cluster`, for `--cluster`. Returns: what they cannot have or
   /// do not promise to survive, and is left out. Errors: as above.

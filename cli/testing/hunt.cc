@@ -46,10 +46,11 @@ Result<harness::HuntShard> shard_in(const std::string& text) {
 }
 
 Result<harness::Scenario> profile_with(const harness::Scenario& profile,
-                                       std::span<const std::string> settings) {
+                                       std::span<const std::string> settings,
+                                       const harness::Scenario* cluster = nullptr) {
   harness::ReadScenario read =
       harness::read_scenario(*profile.system, harness::write_scenario(profile), profile.name,
-                             settings, nullptr, harness::IdleRuleNames::accepted);
+                             settings, cluster, harness::IdleRuleNames::accepted);
   if (read.problems.empty()) return std::move(read.scenario);
   return Error(Errc::invalid_argument, to_string(read.problems.front(), profile.name));
 }
@@ -141,10 +142,10 @@ const std::string* other_like(std::span<const std::string> settings,
 
 // A profile has the faults that its own broker survives. So --like selects the profiles that are
 // written for that broker, if there are any, and does not change the others.
-void keep_profiles_like(std::span<const std::string> settings,
+void keep_profiles_like(std::span<const std::string> settings, const harness::Scenario* cluster,
                         std::vector<harness::Scenario>& profiles) {
   const auto is_of_other = [&](const harness::Scenario& profile) {
-    return other_like(settings, profile) != nullptr || !profile_with(profile, settings);
+    return other_like(settings, profile) != nullptr || !profile_with(profile, settings, cluster);
   };
   const auto is_like = [](const std::string& setting) { return setting.starts_with("like="); };
   if (std::ranges::any_of(settings, is_like) && !std::ranges::all_of(profiles, is_of_other))
@@ -174,6 +175,7 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options,
   if (!options.cluster.empty())
     cluster =
         TRY(load_cluster(options.program, options.cluster, settings, options.allows_commands));
+  const harness::Scenario* const servers = cluster ? &*cluster : nullptr;
   const bool takes_whole_library = options.focus.empty() && !options.library.empty();
   const std::vector<std::string> focus =
       takes_whole_library ? TRY(profiles_of_library(system, options.library)) : options.focus;
@@ -182,7 +184,7 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options,
 
   std::vector<harness::Scenario> built_in =
       focus.empty() ? harness::built_in_profiles(system) : named_profiles(system);
-  if (focus.empty()) keep_profiles_like(settings, built_in);
+  if (focus.empty()) keep_profiles_like(settings, servers, built_in);
   for (const harness::Scenario& profile : TRY(chosen_profiles(built_in, focus))) {
     std::erase_if(files, [&](const std::string& word) { return selects_profile(word, profile); });
     if (const std::string* const like = other_like(settings, profile))
@@ -190,7 +192,7 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options,
                  "note: {} keeps its faults, which were not chosen for {}. If that broker does not "
                  "promise to survive them, a finding is no bug\n",
                  profile.name, *like);
-    profiles.push_back(TRY(profile_with(profile, settings)));
+    profiles.push_back(TRY(profile_with(profile, settings, servers)));
     // A single word is tested by any of its profiles, which the hunt demands anyway.
     if (options.focus.size() > 1 && std::ranges::contains(options.focus, profile.name))
       own_profiles.insert(profile.name);
@@ -205,11 +207,11 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options,
           Errc::invalid_argument,
           fmt::format("--focus {}: expected a scenario file, or one of `{} hunt list profiles`",
                       file, options.program.name));
-    const harness::Scenario stated = TRY(load_scenario(
-        options.program, file, settings, options.allows_commands, cluster ? &*cluster : nullptr));
+    const harness::Scenario stated =
+        TRY(load_scenario(options.program, file, settings, options.allows_commands, servers));
     if (stated.system != &system)
       return Error(Errc::invalid_argument, "--focus " + file + ": one hunt tests one system");
-    TRY(system.hosting().prepare(stated));
+    if (!cluster) TRY(system.hosting().prepare(stated));
     profiles.push_back(stated);
     own_profiles.insert(stated.name);
     if (harness::has_faults(stated)) continue;

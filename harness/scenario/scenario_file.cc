@@ -1,5 +1,6 @@
 #include "harness/scenario/scenario_file.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "harness/scenario/rule_names.h"
@@ -8,10 +9,14 @@
 #include "harness/system.h"
 
 namespace faultline::harness {
+namespace {
 
-ReadScenario read_scenario(const System& system, std::string_view text, std::string_view name,
-                           std::span<const std::string> settings, const Scenario* cluster,
-                           IdleRuleNames idle) {
+/// The servers for which a scenario is checked. One with episodes always needs those of --cluster.
+enum class CheckedFor : std::uint8_t { own_servers, cluster };
+
+ReadScenario read_for(CheckedFor servers, const System& system, std::string_view text,
+                      std::string_view name, std::span<const std::string> settings,
+                      const Scenario* cluster, IdleRuleNames idle) {
   ParsedToml parsed = parse_toml(text);
   Problems problems;
   for (Problem& problem : parsed.problems) problems.unparsed(std::move(problem));
@@ -26,6 +31,7 @@ ReadScenario read_scenario(const System& system, std::string_view text, std::str
   ReadScenario read{Scenario(system), {}};
   read.scenario.name = name;
   fields_of(read.scenario).read({problems, parsed.root, ""});
+  if (servers == CheckedFor::cluster) system.hosting().borrow_programs(read.scenario, *cluster);
   if (idle == IdleRuleNames::refused && problems.all_was_parsed() && problems.all_was_read() &&
       problems.count() == 0)
     check_rule_names(read.scenario, problems);
@@ -43,6 +49,28 @@ ReadScenario read_scenario(const System& system, std::string_view text, std::str
         problem.setting = settings[problem.at.column - 1];
     }
   }
+  return read;
+}
+
+std::string_view table_of_problem(const Problem& problem) {
+  return std::string_view(problem.path).substr(0, problem.path.rfind('.'));
+}
+
+}  // namespace
+
+// Each table may be meant for our servers, and is then fitted to the cluster, or for the cluster's.
+// So it is wrong only if it suits neither.
+ReadScenario read_scenario(const System& system, std::string_view text, std::string_view name,
+                           std::span<const std::string> settings, const Scenario* cluster,
+                           IdleRuleNames idle) {
+  ReadScenario own = read_for(CheckedFor::own_servers, system, text, name, settings, cluster, idle);
+  if (cluster == nullptr || own.problems.empty()) return own;
+
+  ReadScenario read = read_for(CheckedFor::cluster, system, text, name, settings, cluster, idle);
+  std::erase_if(read.problems, [&](const Problem& problem) {
+    return std::ranges::count(own.problems, table_of_problem(problem), table_of_problem) == 0;
+  });
+  read.notes = std::move(own.notes);
   return read;
 }
 
