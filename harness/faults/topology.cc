@@ -37,6 +37,7 @@ Topology topology_of(const Scenario& scenario) {
       {.word = "servers", .nodes = topology.servers, .means_all_as_peer = true});
   topology.sets.push_back({"all servers", topology.servers, true});
   topology.sets.push_back({std::string(some_servers), topology.servers});
+  if (topology.has_episodes) topology.sets.push_back({std::string(each_server), topology.servers});
   topology.sets.push_back({"clients", topology.clients});
   for (const FaultSpec& fault : scenario.faults) add_lists(topology, fault);
   for (const auto& [name, family] : scenario.chaos.families) add_lists(topology, family);

@@ -92,6 +92,9 @@ inline constexpr std::string_view all_members = "members";
 /// The target word for a random subset of the servers, which the seed picks.
 inline constexpr std::string_view some_servers = "some servers";
 
+/// The target word of a rolling family of episodes, which hits each server once, one at a time.
+inline constexpr std::string_view each_server = "each server";
+
 /// Returns the topology of the scenario's system, with defaults for whatever the system left out.
 Topology topology_of(const Scenario& scenario);
 

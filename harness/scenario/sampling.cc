@@ -1,6 +1,7 @@
 #include "harness/scenario/sampling.h"
 
 #include <algorithm>
+#include <map>
 #include <tuple>
 
 #include "base/sort.h"
@@ -98,11 +99,35 @@ class FaultSampler {
            std::ranges::count(topology_.clients, node) == 0;
   }
 
+  // Returns the steps of the rolling families by their episodes, which count from `first`. A roll
+  // begins at once, so that no run is without it. Its steps are about `every` apart.
+  std::map<std::int64_t, Families::value_type> rolling_steps(const Families& families,
+                                                             std::int64_t first) const {
+    std::map<std::int64_t, Families::value_type> steps;
+    for (auto [name, family] : families) {
+      if (family.node != each_server) continue;
+      RandomStream random = sampled_.source.child("rolls").stream(name);
+      std::int64_t turn = first;
+      for (NodeNames left = topology_.servers; !left.empty(); std::erase(left, family.node)) {
+        family.node = random.pick(std::span<const std::string>(left));
+        while (!steps.try_emplace(turn, name, family).second) ++turn;
+        const Duration pause = random.between(family.every / 2, family.every + family.every / 2);
+        turn += (pause + scenario_.episodes.length / 2) / scenario_.episodes.length;
+      }
+    }
+    return steps;
+  }
+
   void sample_episodes(Families others) {
     std::erase_if(others, [this](const auto& one) {
       return miss_of(*scenario_.system, topology_, *family_kind(one.first, one.second), one.second)
           .has_value();
     });
+    std::int64_t turn = 0;
+    for (const FaultSpec& fault : scenario_.faults) turn = std::max(turn, fault.turn);
+    const auto steps = rolling_steps(others, turn + 1);
+    std::erase_if(others, [](const auto& one) { return one.second.node == each_server; });
+
     Families restarts;
     std::erase_if(others, [&](const auto& one) {
       if (restarts_server(one)) restarts.push_back(one);
@@ -110,24 +135,27 @@ class FaultSampler {
     });
     if (scenario_.episodes.restarts && scenario_.episodes.restarts->numerator == 0)
       restarts.clear();
-    if (others.empty() && restarts.empty()) return;
 
-    std::int64_t turn = 0;
-    for (const FaultSpec& fault : scenario_.faults) turn = std::max(turn, fault.turn);
     // An episode ends as soon as its faults have, so more fit than their length says.
     const Episodes& episodes = scenario_.episodes;
     const std::int64_t last =
         std::min(turn + 1 + 2 * scenario_.duration / episodes.length, turns_max);
     while (++turn <= last) {
+      const auto step = steps.find(turn);
+      const bool is_step = step != steps.end();
+      if (!is_step && others.empty() && restarts.empty()) continue;
       RandomStream random = sampled_.source.child("episodes").stream(std::to_string(turn));
       const std::string moment = episodes.when.empty()
                                      ? std::string(any_moment)
                                      : random.pick(std::span<const std::string>(episodes.when));
       const bool is_restart =
-          others.empty() ||
-          (!restarts.empty() && random.chance(episodes.restarts.value_or(Ratio{1, 5})));
-      const auto& first = draw(is_restart ? restarts : others, random);
-      add_to_episode(turn, moment, first);
+          is_step ? restarts_server(step->second)
+                  : others.empty() || (!restarts.empty() &&
+                                       random.chance(episodes.restarts.value_or(Ratio{1, 5})));
+      const Families& drawn_from = is_restart ? restarts : others;
+      const auto& first = is_step ? step->second : draw(drawn_from, random);
+      // A step waits for no probe, because it would be lost if none came.
+      add_to_episode(turn, is_step ? std::string(any_moment) : moment, first);
       Families seconds = others;
       // A restart that waits for a probe of its own can hit the recovery from the first one.
       for (const auto& one : restarts) {

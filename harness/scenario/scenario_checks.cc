@@ -171,6 +171,11 @@ class ScenarioChecker {
     check_probe(path, fault);
     if (holds_message(kind)) check_hold(path, fault);
 
+    const bool may_roll = is_family && has_episodes(scenario_) && fault.when.empty();
+    if (fault.peer == each_server || (fault.node == each_server && !may_roll))
+      return problems_.add(path + (fault.peer == each_server ? ".peer" : ".node"),
+                           "'each server' can only be the node of a family of [chaos] that has "
+                           "no 'when', in a scenario with [episodes]");
     if (problems_.nodes_are_unknown) return;
     if (fault.node != actor && fault.node != subject && find_role(topology_, fault.node) == nullptr)
       check_node(path + ".node", fault.node);
