@@ -117,7 +117,9 @@ EnumNames<AdminAction> names_of(AdminAction) {
        {test_cleanup, "test_cleanup"},
        {test_topic, "test_topic"},
        {play_script, "play_script"},
-       {odd_requests, "odd_requests"}});
+       {odd_requests, "odd_requests"},
+       {raise_feature, "raise_feature"},
+       {change_settings, "change_settings"}});
   return names;
 }
 

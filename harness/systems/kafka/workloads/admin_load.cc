@@ -6,6 +6,7 @@
 
 #include "base/sort.h"
 #include "broker/client/admin/admin.h"
+#include "broker/protocol/messages/api_versions.h"
 #include "broker/protocol/messages/elect_leaders.h"
 #include "harness/run/client_pause.h"
 #include "harness/systems/kafka/odd/odd_client.h"
@@ -134,6 +135,9 @@ class AdminLoad {
       case AdminAction::preferred_leader:
         return topics_.elect_leader(sample_partition(), protocol::ElectionType::preferred);
       case AdminAction::move_coordinator: return move_coordinator();
+      case AdminAction::raise_feature: return raise_feature();
+      case AdminAction::change_settings:
+        return actions_.chance({1, 4}) ? restate_default() : change_own_setting();
       case AdminAction::change_voters: return change_voters();
       case AdminAction::recreate_topic: return topics_.recreate_topic(sample_partition().topic);
       case AdminAction::test_classic_group: return test(name_of(action), test_classic_group);
@@ -220,6 +224,63 @@ class AdminLoad {
       changes.push_back({.name = "min.insync.replicas", .value = std::to_string(minimum)});
     }
     return topics_.alter_config(topic, changes);
+  }
+
+  Outcome change_own_setting() {
+    client::ConfigChange change{.name = "min.insync.replicas",
+                                .value = std::to_string(actions_.between(1, min_insync_max))};
+    if (actions_.chance({1, 2}))
+      change = {.name = "retention.ms", .value = std::to_string(actions_.between(1, 60'000))};
+    if (actions_.chance({1, 4}))
+      change = {client::ConfigChange::Operation::remove, change.name, std::nullopt};
+    return admin_.change_configs({client::ResourceType::topic, sample_topic()}, {change},
+                                 deadline());
+  }
+
+  // Tools that manage a configuration do this. The controller acts on it for all topics, although
+  // the value stays what the checkers assume.
+  Outcome restate_default() {
+    const std::string key = "min.insync.replicas";
+    const std::string broker = std::to_string(state_.id_of(sample_broker()));
+    const auto entries =
+        TRY(admin_.describe_configs({client::ResourceType::broker, broker}, deadline()));
+    const auto entry = std::ranges::find(entries, key, &client::ConfigEntry::name);
+    if (entry == entries.end()) return Error(Errc::not_found, "the brokers have no " + key);
+    return admin_.change_configs({client::ResourceType::broker, ""},
+                                 {{.name = key, .value = entry->value}}, deadline());
+  }
+
+  std::string sample_broker() {
+    return actions_.pick(std::span<const std::string>(broker_names(state_.scenario)));
+  }
+
+  // The controller rightly refuses a level that any node lacks, so this may be tried at any moment
+  // of an upgrade. kraft.version stays, because raising it calls for other settings of the nodes.
+  Outcome raise_feature() {
+    const std::string broker = sample_broker();
+    admin_.cluster().add_broker(state_.id_of(broker), {broker, broker_port});
+    const auto told = TRY(admin_.cluster().call(state_.id_of(broker),
+                                                protocol::ApiVersionsRequest{"faultline", "1"},
+                                                {.deadline = deadline()}));
+    std::map<std::string, std::int16_t> levels;
+    for (const auto& one : told.finalized_features) levels[one.name] = one.max_version_level;
+    auto features = told.supported_features;
+    std::erase_if(features, [&](const auto& one) {
+      return one.name == "kraft.version" || levels[one.name] >= one.max_version;
+    });
+    if (features.empty() || told.finalized_features_epoch < 0)
+      return Error(Errc::not_found, broker + " supports no higher level of any feature");
+
+    const auto& feature = features[actions_.below(features.size())];
+    const std::int64_t next = std::max<std::int64_t>(levels[feature.name] + 1, feature.min_version);
+    const auto level = static_cast<std::int16_t>(
+        actions_.chance({1, 4}) ? actions_.between(next, std::int64_t{feature.max_version})
+                                : feature.max_version);
+    TRY(admin_.update_features({{feature.name, {level}}}, deadline()));
+    state_.run.events.add("admin.feature_raised",
+                          "raised " + feature.name + " to level " + std::to_string(level), {},
+                          Weight::notable);
+    return {};
   }
 
   Outcome reassign() {
