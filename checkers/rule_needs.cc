@@ -29,6 +29,7 @@ constexpr auto needs_of_checkers = std::to_array<NamedNeed>({
 
 constexpr auto needs_of_rules = std::to_array<NamedNeed>({
     {anomaly::replicas_differ, RuleNeed::kafka_cluster},  // Clients compare the replicas too.
+    {anomaly::metadata_differ, RuleNeed::kafka_cluster},  // And what the brokers tell.
     {anomaly::deleted_record_returned, RuleNeed::kafka_cluster},
     {anomaly::deleted_unasked, RuleNeed::kafka_cluster},
     {anomaly::wrong_time_lookup, RuleNeed::kafka_cluster},

@@ -91,7 +91,9 @@ constexpr std::array built_in_rules{
          "without an operator's mistakes, every broker frees the space of a deleted topic",
          "docs/guides/servers/recover.md"},
     Rule{anomaly::metadata_differ, safety, "metadata",
-         "processes that have applied the same metadata records hold the same metadata", "KIP-631"},
+         "processes that have applied the same metadata records hold the same metadata, as all "
+         "brokers do after the healing",
+         "KIP-631"},
     Rule{anomaly::metadata_at_odds, safety, "metadata", "the metadata never contradict themselves",
          "KIP-631"},
     Rule{anomaly::metadata_not_restored, safety, "metadata",

@@ -317,6 +317,11 @@ void Run::report_history() {
   report({.anomaly = std::string(checkers::anomaly::vacuous), .sentence = result.log.reason});
 }
 
+bool Run::has_failed() const {
+  return std::ranges::any_of(broken_,
+                             [](const auto& rule) { return !rule.second.findings.empty(); });
+}
+
 std::uint64_t Run::faults_begun() const {
   std::uint64_t sum = 0;
   for (const auto& [kind, count] : nemesis_->begun()) sum += count;
@@ -389,11 +394,7 @@ void Run::work_in_steps(const std::function<void(Nemesis& nemesis)>& perform_ste
 
 // The first check lets the clients get going, so that the first fault has something to hit.
 void Run::run_episodes() {
-  const auto passes_check = [this] {
-    return deployment_->check_episode() && std::ranges::all_of(broken_, [](const auto& rule) {
-             return rule.second.findings.empty();
-           });
-  };
+  const auto passes_check = [this] { return deployment_->check_episode() && !has_failed(); };
   std::set<std::int64_t> turns;
   for (const FaultSpec& fault : scenario.faults) turns.insert(fault.turn);
 
@@ -532,12 +533,11 @@ bool Run::has_applied_no_rule() const {
 
 RunResult Run::conclude() {
   report_idle_faults();
-  const auto is_silent = [](const auto& rule) { return rule.second.findings.empty(); };
-  if (!is_set_up_ && deployment_ != nullptr && std::ranges::all_of(broken_, is_silent))
+  if (!is_set_up_ && deployment_ != nullptr && !has_failed())
     report({.anomaly = std::string(checkers::anomaly::vacuous),
             .sentence = "the system did not become ready"});
   report_history();
-  if (result.has_failed_check && std::ranges::all_of(broken_, is_silent)) {
+  if (result.has_failed_check && !has_failed()) {
     const std::string why = "a check had failed, or the clients had not got going in time";
     if (result.episodes == 0)
       report({.anomaly = std::string(checkers::anomaly::vacuous),

@@ -119,6 +119,8 @@ class Run {
   Time since_begin(Time at) const { return at - (began_ - Time{}); }
   /// Returns whether the workload phase has ended, in which case clients should finish.
   bool is_over() const { return is_over_; }
+  /// Returns whether report() has got a finding that fails the run.
+  bool has_failed() const;
   /// Returns the faults that are currently active, with one entry per affected node.
   std::vector<Nemesis::InForce> faults_in_force() const { return nemesis_->in_force(); }
   std::uint64_t faults_begun() const;

@@ -1,10 +1,14 @@
 #include "harness/systems/kafka/deployment.h"
 
 #include <algorithm>
+#include <utility>
 
+#include "harness/systems/kafka/cluster/metadata_comparison.h"
 #include "harness/systems/kafka/cluster/protocol_view.h"
 #include "harness/systems/kafka/promises.h"
 #include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/spec/tolerance.h"
+#include "harness/systems/kafka/stalled_groups.h"
 #include "harness/systems/kafka/workloads/recent_work.h"
 #include "harness/systems/kafka/workloads/replica_comparison.h"
 
@@ -21,11 +25,21 @@ class ObservedDeployment final : public KafkaDeployment {
       compare_replicas(env, state());
       has_compared_ = true;
     });
+    metadata_reader_ = run.add_node(std::string(metadata_reader_name), [this](Env& env) {
+      is_agreed_ = compare_metadata(env, state());
+    });
+  }
+
+  bool check_episode() override {
+    if (!KafkaDeployment::check_episode()) return false;
+    await_agreement();
+    return true;
   }
 
   void settle() override {
     KafkaDeployment::settle();
     if (!has_caught_up()) return;
+    await_agreement();
     run_.world.restart(replica_reader_, Duration{});
     run_.wait_until([this] { return has_compared_; }, no_deadline);
   }
@@ -36,10 +50,20 @@ class ObservedDeployment final : public KafkaDeployment {
   }
 
  private:
+  // A difference takes the whole bound to show, so one is enough, even if it is tolerated.
+  void await_agreement() {
+    if (is_agreed_ == false || has_broken() || state().traits.is_sole_broker) return;
+    is_agreed_.reset();
+    run_.world.restart(metadata_reader_, Duration{});
+    run_.wait_until([this] { return is_agreed_.has_value(); }, no_deadline);
+  }
+
   const std::unique_ptr<Servers> own_servers_;
   std::optional<ProtocolView> view_;
   sim::NodeId replica_reader_ = sim::no_node;
   bool has_compared_ = false;
+  sim::NodeId metadata_reader_ = sim::no_node;
+  std::optional<bool> is_agreed_;  // The result of the last comparison, once it has ended.
 };
 
 }  // namespace
@@ -88,22 +112,33 @@ bool KafkaDeployment::check_episode() {
   // Even a fresh answer may list a replica that has stopped, until its leader notices that. So a
   // stall is one that lasts through the second half of the bound.
   const Time overdue = after(healed, bound / 2);
+  bool is_overdue = false;
   bool has_converged = false;
   RecentWork work(state_->recorder.history(), healed);
   const auto has_recovered = [&] {
+    if (state_->now() >= overdue && !std::exchange(is_overdue, true))
+      state_->groups.forget_errors();
     const bool is_converged = state_->view->not_converged().empty();
-    has_converged = has_converged || (is_converged && state_->now() >= overdue);
+    has_converged = has_converged || (is_converged && is_overdue);
     work.update();
     return is_converged && std::ranges::all_of(clients_->workloads(), [&](const auto& workload) {
              return workload->has_recovered(work);
            });
   };
-  if (run_.wait_until(has_recovered, after(healed, bound))) return !suspects_failure(*clients_);
+  if (run_.wait_until([&] { return has_broken() || has_recovered(); }, after(healed, bound)))
+    return !has_broken() && !suspects_failure(*clients_);
 
   // A client that was only idle is no finding: a group may have nothing left to read.
-  if (run_.result.episodes > 0)
-    stall_ = has_converged ? work.refused_writes(overdue) : state_->view->not_converged();
+  if (run_.result.episodes == 0) return false;
+  stall_ = has_converged ? work.refused_writes(overdue) : state_->view->not_converged();
+  if (stall_.empty()) stall_ = stalled_group(*state_, work, overdue);
   return false;
+}
+
+bool KafkaDeployment::has_broken() const {
+  const auto fails = [this](std::string_view rule) { return !tolerates(run_.scenario, rule); };
+  return run_.has_failed() || (!stall_.empty() && fails(checkers::anomaly::no_progress)) ||
+         (!state_->errors.unexpected().empty() && fails(state_->traits.rule_of_errors));
 }
 
 void KafkaDeployment::stop_workload() {
@@ -115,13 +150,24 @@ void KafkaDeployment::stop_workload() {
 // because they may show a loss.
 void KafkaDeployment::settle() {
   if (servers_->await_ready()) return catch_up();
-  lacks_server_ = true;
-  clients_->finish(after(state_->now(), run_.scenario.liveness_bound));
+  is_cut_short_ = true;
+  clients_->finish(deadline_of_end(run_.scenario.liveness_bound));
+}
+
+// Servers that are programs are expensive to wait for. So after an episode that has broken the run,
+// the final reads get only the time that a working cluster needs.
+Time KafkaDeployment::deadline_of_end(Duration bound) {
+  constexpr int attempts = 4;
+  const Duration short_bound = attempts * state_->attempt_timeout();
+  if (!has_episodes(run_.scenario) || !has_broken() || bound <= short_bound)
+    return after(state_->now(), bound);
+  is_cut_short_ = true;
+  return after(state_->now(), short_bound);
 }
 
 void KafkaDeployment::catch_up() {
   const std::optional<Time> deadline =
-      clients_->finish(after(state_->now(), catch_up_bound(run_.scenario)));
+      clients_->finish(deadline_of_end(catch_up_bound(run_.scenario)));
   has_caught_up_ =
       deadline &&
       run_.wait_until([this] { return (not_converged_ = state_->view->not_converged()).empty(); },
@@ -139,7 +185,7 @@ Evidence KafkaDeployment::evidence() const {
           .stall = stall_,
           .proof = {run_.began(), state_->now()},
           .set_up = is_set_up_,
-          .lacks_server = lacks_server_};
+          .is_cut_short = is_cut_short_};
 }
 
 void KafkaDeployment::conclude(const Evidence& evidence) {

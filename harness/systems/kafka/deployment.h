@@ -62,6 +62,8 @@ class KafkaDeployment : public Deployment, private StepPerformer {
   ScenarioClients& clients() { return *clients_; }
   bool is_set_up() const { return is_set_up_; }
   bool has_caught_up() const { return has_caught_up_; }
+  /// Returns whether the run is certain to fail, whatever else happens.
+  bool has_broken() const;
   /// Runs the world until the clients have ended, the final reads are made and all replicas are in
   /// sync, or until that is overdue.
   void catch_up();
@@ -73,6 +75,7 @@ class KafkaDeployment : public Deployment, private StepPerformer {
  private:
   /// Passes the step to the workload that owns its kind.
   void begin(const StepKind& kind, const Spec& arguments, End end) override;
+  Time deadline_of_end(Duration bound);
 
   const std::unique_ptr<RunState> state_;
   Servers* servers_ = nullptr;
@@ -82,7 +85,7 @@ class KafkaDeployment : public Deployment, private StepPerformer {
   LivenessFailure stall_;          // See Evidence.
   bool were_ready_ = false;
   bool is_set_up_ = false;
-  bool lacks_server_ = false;
+  bool is_cut_short_ = false;  // See Evidence.
   bool has_caught_up_ = false;
 };
 

@@ -33,8 +33,9 @@ struct Evidence {
   std::string lost_quorum{};
   checkers::Sighting proof;  // The period from the start of the workload to the deadline.
   bool set_up = false;       // The topics were created.
-  bool lacks_server =
-      false;  // One did not come back, which has a finding or an exemption of its own.
+  /// The cluster has had no fair chance to catch up: a server did not come back, which has a
+  /// finding or an exemption of its own, or the run had already failed.
+  bool is_cut_short = false;
 };
 
 /// Reports all findings to the run, and moves the history from `state` into the run's result.

@@ -68,7 +68,9 @@ std::vector<Minimum> all_minimums(const Checks& checks, const Evidence& evidence
 
 void report_missing_progress(const RunState& state, const Evidence& evidence) {
   const LivenessFailure missing = first_missing_progress(state.scenario, evidence);
-  if (missing.empty() || !state.errors.set_up_refusal().empty() || evidence.lacks_server) return;
+  if (missing.empty() || !state.errors.set_up_refusal().empty() ||
+      (evidence.is_cut_short && evidence.stall.empty()))
+    return;
   Run& run = state.run;
   run.report({.anomaly = std::string(checkers::anomaly::no_progress),
               .subject = missing.partition,

@@ -49,9 +49,6 @@ void add_property_bounds(const RunState& state, checkers::Guarantees& guarantees
 // The final reads show those anyway.
 bool suspects_failure(const ScenarioClients& clients) {
   RunState& state = clients.state();
-  if (!state.errors.unexpected().empty() &&
-      !tolerates(state.scenario, checkers::anomaly::server_error))
-    return true;
   const std::vector<Exemption> exemptions = state.run.result.exemptions;
   const checkers::LogPromises promises = promises_of(clients);
   state.run.result.exemptions = exemptions;  // The last check adds them, once.

@@ -4,6 +4,7 @@
 
 #include "harness/systems/kafka/clients/end_reader.h"
 #include "harness/systems/kafka/cluster/capabilities.h"
+#include "harness/systems/kafka/cluster/metadata_comparison.h"
 #include "harness/systems/kafka/cluster/program_brokers.h"
 #include "harness/systems/kafka/cluster/protocol_view.h"
 #include "harness/systems/kafka/shares/share_load.h"
@@ -101,7 +102,7 @@ Topology KafkaSystem::topology(const Scenario& scenario) const {
       .internal = spec_of(scenario).cluster.dedicated_controllers.low ? voters : NodeNames(),
       .own_faults = {FaultKind::stop},
       .observers = {std::string(end_reader_name), std::string(observer_name),
-                    std::string(share_observer_name)}};
+                    std::string(share_observer_name), std::string(metadata_reader_name)}};
 
   for (const TimedAction& action : spec_of(scenario).actions) {
     if (!action.name.empty()) topology.actions.push_back(action.name);

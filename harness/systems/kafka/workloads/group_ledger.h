@@ -44,6 +44,7 @@ class GroupLedger {
   Duration catching_up_time() const { return catching_up_time_; }
 
   void note_error(const std::string& group, const std::string& text) { last_errors_[group] = text; }
+  void forget_errors() { last_errors_.clear(); }
   /// Returns an empty string if no member has had an error.
   std::string last_error(const std::string& group) const;
 

@@ -1,5 +1,6 @@
 #include "harness/systems/kafka/workloads/recent_work.h"
 
+#include <algorithm>
 #include <span>
 
 namespace faultline::harness {
@@ -18,6 +19,19 @@ void RecentWork::update() {
     has_written_ = has_written_ || !history_.sent_by(one).empty();
     if (one.kind == checkers::OperationKind::commit) groups_.insert(history_.details_of(one).group);
     return true;
+  });
+}
+
+bool RecentWork::has_committed(std::string_view group) const {
+  return std::ranges::any_of(groups_,
+                             [&](std::uint32_t id) { return history_.groups[id] == group; });
+}
+
+bool RecentWork::has_written_to(checkers::PartitionIndex partition, Time by) const {
+  return std::ranges::any_of(std::span(history_.operations).subspan(first_), [&](const auto& one) {
+    return one.told() == checkers::Outcome::ok && one.completed <= by &&
+           std::ranges::count(history_.sent_by(one), partition, &checkers::LogRecord::partition) >
+               0;
   });
 }
 

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <set>
+#include <string_view>
 #include <vector>
 
 #include "base/time.h"
@@ -22,6 +23,9 @@ class RecentWork {
   bool has_written() const { return has_written_; }
   /// Returns how many groups have made a successful commit.
   std::size_t committing_groups() const { return groups_.size(); }
+  bool has_committed(std::string_view group) const;
+  /// Returns whether a write to the partition had succeeded by then.
+  bool has_written_to(checkers::PartitionIndex partition, Time by) const;
 
   /// Returns a failure if no write has succeeded, and one has failed after `overdue` or has been
   /// waiting since then.
