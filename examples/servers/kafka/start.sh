@@ -1,7 +1,7 @@
 #!/bin/sh
 # start.sh SERVER.PROPERTIES DATA_DIRECTORY: starts a node of Apache Kafka, whose directories are
 # formatted the first time. It adds the listeners, which Kafka wants to match the node's roles.
-# The jars are in `kafka` beside the settings.
+# The jars are in `kafka` beside the settings, or in `new` once an upgrade has made /tmp/upgraded.
 #
 # With `prepare` as a third argument, it makes the files of prepare.sh in the data directory.
 set -ef
@@ -9,6 +9,7 @@ set -ef
 cd /
 unset OLDPWD
 jars=${1%/*}/kafka
+[ ! -e /tmp/upgraded ] || jars=${1%/*}/new
 
 case $(sed -n 's/^process.roles=//p' "$1") in
   broker) listeners=PLAINTEXT://:9092 ;;
@@ -60,6 +61,7 @@ else
   format $settings
   sync
 fi
+find "$jars/" -maxdepth 1 -name 'kafka_*.jar' -printf 'the node runs %f\n'
 echo "Kafka starts"
 # shellcheck disable=SC2086
 exec $java kafka.Kafka $settings

@@ -232,7 +232,7 @@ def test_a_hunt_leaves_out_what_kafka_3_does_not_have():
     assert "Kafka 3 has no share groups" in told
 
 
-def test_a_request_is_not_used_while_its_feature_is_off():
+def without_share_groups():
     # UpdateFeatures, version 0: share.version goes down to level 0.
     request = struct.pack(
         ">hhihbibb13sh?bb", 57, 0, 1, 0, 0, 999, 2, 14, b"share.version", 0, 1, 0, 0
@@ -241,8 +241,11 @@ def test_a_request_is_not_used_while_its_feature_is_off():
     first = f"{FAULTLINE} broker --container --io epoll --data {{{{data}}}}"
     first += " --config {{files}}/settings > /dev/null 2>&1 & sleep 2"
     lowers = f"exec 3<> /dev/tcp/{{{{name}}}}/9092; printf '{frame}' >&3; sleep 1; kill $!; wait"
-    broker = cluster(before=f"{first}; {lowers}")
-    text = text_of(1, CLIENTS + 'share_group = [{ name = "workers" }]' + broker)
+    return cluster(before=f"{first}; {lowers}")
+
+
+def test_a_request_is_not_used_while_its_feature_is_off():
+    text = text_of(1, CLIENTS + 'share_group = [{ name = "workers" }]' + without_share_groups())
     assert "do not offer ShareGroupHeartbeat" in text
 
 
