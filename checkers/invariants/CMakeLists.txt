@@ -1,1 +1,1 @@
-faultline_component(invariants SUBFOLDERS . groups shares DEPS checkers base)
+faultline_component(invariants SUBFOLDERS . groups observed shares DEPS checkers base)

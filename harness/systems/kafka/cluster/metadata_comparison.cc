@@ -3,7 +3,7 @@
 #include "broker/client/admin/admin.h"
 #include "broker/protocol/messages/api_versions.h"
 #include "broker/protocol/messages/describe_configs.h"
-#include "checkers/invariants/metadata_agreement.h"
+#include "checkers/invariants/observed/metadata_agreement.h"
 #include "harness/scenario/text_values.h"
 #include "harness/systems/kafka/spec/like.h"
 #include "runtime/sync.h"

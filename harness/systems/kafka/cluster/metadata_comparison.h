@@ -1,5 +1,5 @@
 // Asks each broker of a healed cluster for its metadata, until all tell the same
-// (checkers/invariants/metadata_agreement.h).
+// (checkers/invariants/observed/metadata_agreement.h).
 #pragma once
 
 #include "harness/systems/kafka/run_state.h"

@@ -1,4 +1,4 @@
-#include "checkers/invariants/metadata_agreement.h"
+#include "checkers/invariants/observed/metadata_agreement.h"
 
 #include <array>
 
