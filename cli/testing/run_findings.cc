@@ -158,6 +158,11 @@ reports::Row report_of_valid_run(const RunOptions& options, const RunInput& inpu
             "nothing was found; `report` writes one for any run, and --history its history"};
   harness::Failure failure = input.failure;
   failure.seed = input.seeds.first;
+  if (const auto* answer = totals.answer_of(failure.seed); answer != nullptr && answer->artifact) {
+    conclusion.record_output("--out", answer->artifact->result());
+    findings.folders[failure.seed] = answer->artifact->path;
+    return {"report", answer->artifact->path + "/report.html"};
+  }
   const Result<harness::Failure> written =
       investigate_in_terminal(failure, {.out = artifact_folder(options, input, failure.seed),
                                         .must_fail = false,

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <cstdio>
+#include <functional>
 #include <optional>
 #include <ranges>
 #include <string>
@@ -13,8 +14,10 @@
 #include "cli/testing/run_output.h"
 #include "harness/campaign/encoding.h"
 #include "harness/campaign/output_files.h"
+#include "harness/report/artifact.h"
 #include "harness/report/live.h"
 #include "harness/report/real_run.h"
+#include "harness/report/run_diagram.h"
 #include "harness/run/run.h"
 
 namespace faultline::cli {
@@ -49,6 +52,39 @@ bool is_recorded_at_once(const RunOptions& options, const RunInput& input) {
          (options.no_shrink || (is_costly && !options.out.empty()));
 }
 
+// A report takes a second run, which records the messages around the failure. With --no-shrink, a
+// valid run of programs is reported from its first, unless it has too many messages to keep.
+harness::SeedAnswer record_seed(const RunOptions& options, const RunInput& input,
+                                std::uint64_t seed,
+                                const std::function<void(const harness::RunResult&)>& save) {
+  constexpr std::size_t messages_max = 20'000;
+  harness::Failure failure = input.failure;
+  failure.seed = seed;
+  const bool has_programs = topology_of(failure.scenario).has_server_programs;
+  const bool may_report =
+      has_programs && options.no_shrink && !options.out.empty() && failure.hash.empty();
+  harness::RunOptions observers = watching(options);
+  observers.keep_trace = may_report;
+  std::size_t messages = 0;
+  harness::RecordedRun run = harness::record_in_this_process(
+      failure.scenario, seed, observers,
+      [&](Time) { return may_report && ++messages <= messages_max; });
+  save(run.result);
+
+  harness::SeedAnswer answer;
+  answer.report = harness::report_of(run.result);
+  if (!run.record.violations.empty() || has_programs) answer.record = run.record;
+  if (may_report && messages <= messages_max && run.record.violations.empty() &&
+      run.result.outcome == harness::RunResult::Outcome::valid) {
+    const std::string folder = artifact_folder(options, input, seed);
+    // After an error, the second run tries again and reports it.
+    if (harness::write_artifact_of(folder, failure, *answer.record,
+                                   harness::diagram_of_recorded(failure, std::move(run))))
+      answer.artifact = harness::WorkerOutput{folder, std::nullopt};
+  }
+  return answer;
+}
+
 // Runs one seed in a worker.
 harness::SeedAnswer run_seed(const RunOptions& options, const RunInput& input, std::uint64_t seed) {
   const harness::Scenario& scenario = input.failure.scenario;
@@ -64,12 +100,7 @@ harness::SeedAnswer run_seed(const RunOptions& options, const RunInput& input, s
     answer =
         run_real_seed(failure, watching(options), options.out, artifact_name(input, seed), save);
   } else if (is_recorded_at_once(options, input)) {
-    harness::RecordedRun run = harness::record_in_this_process(scenario, seed, watching(options),
-                                                               [](Time) { return false; });
-    save(run.result);
-    answer.report = harness::report_of(run.result);
-    if (!run.record.violations.empty() || topology_of(scenario).has_server_programs)
-      answer.record = std::move(run.record);
+    answer = record_seed(options, input, seed, save);
   } else {
     const harness::RunResult result = harness::run_scenario(scenario, seed, watching(options));
     save(result);
