@@ -244,6 +244,13 @@ def test_a_cluster_that_recovers_late_but_within_the_bound_is_valid():
     run(0, saved(EPISODES + STOP + 'group = [{ name = "g" }]' + broker))
 
 
+def test_the_report_that_a_valid_run_writes_at_once_has_its_data_and_replays():
+    run(0, saved(CLIENTS + cluster() + "program.save_data = true"), "--out=out")
+    (report,) = pathlib.Path("out").glob("*/report.html")
+    assert any(report.with_name("data").glob("broker-0/*"))
+    assert "this run matches the report" in run(0, report, "--allow-commands").text
+
+
 # --- examples/servers ---
 
 
