@@ -107,9 +107,12 @@ bool compare_metadata(Env& env, RunState& state) {
   if (!round.empty()) state.run.count(compared_brokers);
   if (agreement.is_reached()) return true;
   const std::string lasted = format_duration(bound) + " after everything had healed";
+  std::string silence = lasted + ", " + reader.failure();
+  // The difference may be why the broker has failed.
+  if (agreement.rounds() > 1) silence += ". " + to_text(agreement.finding("As last told").sentence);
   checkers::Finding finding =
       round.empty() ? checkers::Finding{.anomaly = std::string(checkers::anomaly::no_progress),
-                                        .sentence = lasted + ", " + reader.failure(),
+                                        .sentence = silence,
                                         .variant = "metadata"}
                     : agreement.finding(lasted);
   finding.seen = checkers::Sighting{Time{}, state.run.since_begin(state.now())};
