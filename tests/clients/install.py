@@ -30,7 +30,7 @@ def java(folder):
     jars = fetch_jars(
         (f"org.apache.kafka:kafka-clients:{KAFKA_VERSION}", "org.slf4j:slf4j-simple:1.7.36")
     ).class_path
-    call("javac", "-cp", jars, "-d", folder, SOURCES / "Client.java")
+    call("javac", "-cp", jars, "-d", folder, SOURCES / "java/Client.java")
     return [
         "java",
         "-XX:TieredStopAtLevel=1",
@@ -53,7 +53,7 @@ def franz_go(folder):
 
 LIBRARIES = {
     "librdkafka": (librdkafka, [REQUIREMENTS]),
-    "java": (java, [SOURCES / "Client.java"]),
+    "java": (java, [SOURCES / "java/Client.java"]),
     "franz-go": (franz_go, sorted((SOURCES / "franz-go").iterdir())),
 }
 
