@@ -1,85 +1,172 @@
 """Installs the client programs of the hunt into build/clients, and prints the folder that has their
 commands."""
 
+import argparse
+import fcntl
 import hashlib
+import re
 import shlex
 import shutil
 import subprocess
 import sys
+from collections.abc import Callable
+from dataclasses import dataclass
 from pathlib import Path
 
 from bench.versus.java import BUILD, KAFKA_VERSION, NoJava, fetch_jars
 
 SOURCES = Path(__file__).resolve().parent
-REQUIREMENTS = SOURCES.parent / "interop" / "requirements.txt"
 HOME = BUILD / "clients"
-COMMANDS = HOME / "bin"
+FRANZ_GO = "github.com/twmb/franz-go"
+# They avoid work that a short run does not repay, and threads that wake up for nothing.
+JVM_OPTIONS = (
+    "-XX:TieredStopAtLevel=1",
+    "-XX:+UseSerialGC",
+    "-XX:-UsePerfData",
+    "-XX:+DisableAttachMechanism",
+    "-XX:-UseContainerSupport",
+    "-XX:+UnlockDiagnosticVMOptions",
+    "-XX:GuaranteedSafepointInterval=0",
+    "-XX:-BytecodeVerificationRemote",
+    "-Xmx256m",
+)
 
 
 def call(*command, folder=None):
     subprocess.run([str(word) for word in command], cwd=folder, check=True, stdout=sys.stderr)
 
 
-def librdkafka(folder):
+def librdkafka(folder, release):
     call(sys.executable, "-m", "venv", folder)
-    call(folder / "bin/pip", "install", "--quiet", "--requirement", REQUIREMENTS)
+    call(folder / "bin/pip", "install", "--quiet", f"confluent-kafka=={release}")
     return [folder / "bin/python", "-B", SOURCES / "librdkafka.py"]
 
 
-def java(folder):
-    jars = fetch_jars(
-        (f"org.apache.kafka:kafka-clients:{KAFKA_VERSION}", "org.slf4j:slf4j-simple:1.7.36")
-    ).class_path
-    call("javac", "-cp", jars, "-d", folder, SOURCES / "java/Client.java")
-    return [
-        "java",
-        "-XX:TieredStopAtLevel=1",
-        "-XX:+UseSerialGC",
-        "-XX:-UsePerfData",
-        "-Xmx256m",
-        "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
-        "-cp",
-        f"{folder}:{jars}",
-        "Client",
-    ]
+def on_jvm(folder, artifact, sources, main_class):
+    """The compiler takes the shared classes that `sources` need from java/."""
+    jars = fetch_jars((f"org.apache.kafka:{artifact}", "org.slf4j:slf4j-jdk14:1.7.36")).class_path
+    options = "-proc:none", "-nowarn", "-XDstringConcat=inline", "-sourcepath", SOURCES / "java"
+    call("javac", *options, "-cp", jars, "-d", folder, *sorted(sources.glob("*.java")))
+    return ["java", *JVM_OPTIONS, "-cp", f"{folder}:{jars}", main_class]
 
 
-def franz_go(folder):
-    shutil.copytree(SOURCES / "franz-go", folder, dirs_exist_ok=True)
+def java(folder, release):
+    return on_jvm(folder, f"kafka-clients:{release}", SOURCES / "java", "Client")
+
+
+def streams(folder, release):
+    return on_jvm(folder, f"kafka-streams:{release}", SOURCES / "streams", "Streams")
+
+
+def franz_go(folder, release):
+    shutil.copytree(SOURCES / "franz-go", folder)
+    call("go", "mod", "edit", f"-require={FRANZ_GO}@v{release}", folder=folder)
     call("go", "mod", "tidy", folder=folder)
+    # Go takes a newer release without a word if another module needs one.
+    found = pinned(folder / "go.mod", f"{FRANZ_GO} v")
+    if found != release:
+        raise OSError(f"the other modules of franz-go/go.mod need release {found}")
     call("go", "build", "-buildvcs=false", "-o", "client", folder=folder)
     return [folder / "client"]
 
 
+def pinned(file, prefix):
+    return re.search(re.escape(prefix) + r"(\S+)", file.read_text())[1]
+
+
+@dataclass(frozen=True)
+class Library:
+    build: Callable  # (folder, release) -> the words of the command
+    release: str  # the default
+    inputs: tuple[str, ...] = ()  # the folders whose files are compiled
+
+
 LIBRARIES = {
-    "librdkafka": (librdkafka, [REQUIREMENTS]),
-    "java": (java, [SOURCES / "java/Client.java"]),
-    "franz-go": (franz_go, sorted((SOURCES / "franz-go").iterdir())),
+    "librdkafka": Library(
+        librdkafka, pinned(SOURCES.parent / "requirements.txt", "confluent-kafka==")
+    ),
+    "java": Library(java, KAFKA_VERSION, ("java",)),
+    "streams": Library(streams, KAFKA_VERSION, ("streams", "java")),
+    "franz-go": Library(
+        franz_go, pinned(SOURCES / "franz-go/go.mod", f"{FRANZ_GO} v"), ("franz-go",)
+    ),
 }
+PRESENT = [
+    name
+    for name, library in LIBRARIES.items()
+    if all((SOURCES / folder).is_dir() for folder in library.inputs)
+]
 
 
-def install(name):
-    """Does nothing if the command was made from the same sources. Raises OSError,
+def install(name, release):
+    """Returns the command. Builds nothing if it was made from the same sources. Raises OSError,
     CalledProcessError or NoJava."""
-    build, inputs = LIBRARIES[name]
+    library = LIBRARIES[name]
+    inputs = [file for folder in library.inputs for file in sorted((SOURCES / folder).rglob("*.*"))]
     sources = b"".join(file.read_bytes() for file in [Path(__file__), *inputs])
-    version = hashlib.sha256(KAFKA_VERSION.encode() + sources).hexdigest()
-    command = COMMANDS / f"faultline-client-{name}"
+    version = hashlib.sha256(bytes(SOURCES) + sources).hexdigest()
+    folder = HOME / f"{name}-{release}"
+    command = folder / f"faultline-client-{name}"
     if command.exists() and version in command.read_text():
-        return
+        return command
 
-    print(f"installing {command.name}", file=sys.stderr)
-    command.unlink(missing_ok=True)
-    words = build(HOME / name)
-    COMMANDS.mkdir(parents=True, exist_ok=True)
+    print(f"installing {command.name} with release {release}", file=sys.stderr)
+    if folder.exists():
+        shutil.rmtree(folder)
+    words = library.build(folder, release)
     command.write_text(f'#!/bin/sh\n# {version}\nexec {shlex.join(map(str, words))} "$@"\n')
     command.chmod(0o755)
+    return command
+
+
+def library_and_release(argument):
+    name, at, release = argument.partition("@")
+    if name not in PRESENT:
+        raise argparse.ArgumentTypeError(
+            f"there is no library {name!r}: choose from {', '.join(PRESENT)}"
+        )
+    default = LIBRARIES[name].release
+    if at and not re.fullmatch(r"v?[0-9]+\.[0-9]+\.[0-9]+[-.0-9A-Za-z]*", release):
+        raise argparse.ArgumentTypeError(
+            f"{release!r} is no release of {name}: write one such as {name}@{default}"
+        )
+    return name, release.removeprefix("v") or default
+
+
+def main():
+    parser = argparse.ArgumentParser(prog="python3 -m clients.install", description=__doc__)
+    parser.add_argument(
+        "libraries",
+        nargs="*",
+        type=library_and_release,
+        metavar="LIBRARY[@RELEASE]",
+        help=f"of {', '.join(PRESENT)}. The default is each that this machine can build",
+    )
+    named = sorted(set(parser.parse_args().libraries))
+    if len(dict(named)) < len(named):
+        parser.error("a library is named with two releases, but it has one command: name one")
+
+    commands = HOME / "+".join(["bin", *(f"{name}-{release}" for name, release in named)])
+    HOME.mkdir(parents=True, exist_ok=True)
+    with open(HOME / "lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        for name, release in named or [(name, LIBRARIES[name].release) for name in PRESENT]:
+            try:
+                command = install(name, release)
+            except (OSError, subprocess.CalledProcessError, NoJava) as failure:
+                print(f"{name} {release} is not installed: {failure}", file=sys.stderr)
+                (commands / f"faultline-client-{name}").unlink(missing_ok=True)
+                if named:
+                    return 2
+                continue
+            commands.mkdir(exist_ok=True)
+            link = commands / command.name
+            if link.resolve() != command.resolve():
+                link.unlink(missing_ok=True)
+                link.symlink_to(command)
+    print(commands)
+    return 0
 
 
 if __name__ == "__main__":
-    for library in LIBRARIES:
-        try:
-            install(library)
-        except (OSError, subprocess.CalledProcessError, NoJava) as failure:
-            print(f"{library} is not installed: {failure}", file=sys.stderr)
-    print(COMMANDS)
+    sys.exit(main())

@@ -16,6 +16,7 @@ public class Client {
   static final String SERVERS = System.getenv("KAFKA_BOOTSTRAP_SERVERS");
 
   public static void main(String[] arguments) {
+    LibraryLog.show();
     try {
       switch (arguments[0]) {
         case "idempotent" -> idempotent();

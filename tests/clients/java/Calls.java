@@ -1,0 +1,58 @@
+// Tells the harness what one client of the library does, from its opening to its close.
+
+import java.util.Collection;
+import java.util.TreeMap;
+
+final class Calls {
+  // The threads that a client starts inherit it, so their errors name their client.
+  private static final InheritableThreadLocal<String> NEWEST = new InheritableThreadLocal<>();
+
+  final String client;
+
+  // Call it just before the client's constructor. `backoffMs` is the least pause between retries
+  // that the settings promise, and `recoversMs` the longest time to notice a healed cluster.
+  Calls(Settings settings, long backoffMs, long recoversMs) {
+    client = settings.client;
+    NEWEST.set(client);
+    var texts = new TreeMap<String, String>();
+    settings.values.forEach((key, value) -> texts.put(key, String.valueOf(value)));
+    line("open")
+        .with("backoff_ms", backoffMs)
+        .with("recovers_ms", recoversMs)
+        .with("settings", texts)
+        .print();
+  }
+
+  // A call that has not begun yet.
+  Call call(String function) {
+    return new Call(client, function);
+  }
+
+  // `type` is assigned, revoked, lost or records.
+  void partitions(String type, Collection<?> partitions) {
+    line(type).with("partitions", partitions).print();
+  }
+
+  // `promise` is constant text, which names the finding.
+  void broken(String promise, String text) {
+    broken(client, promise, text);
+  }
+
+  // For the client that started this thread, or that this thread opened last.
+  static void brokenOnThisThread(String promise, String text) {
+    broken(NEWEST.get() == null ? "" : NEWEST.get(), promise, text);
+  }
+
+  // No call or callback of the client may be open now, or come later.
+  void closed() {
+    line("close").print();
+  }
+
+  private static void broken(String client, String promise, String text) {
+    new Json("broken").with("client", client).with("promise", promise).with("text", text).print();
+  }
+
+  private Json line(String type) {
+    return new Json(type).with("client", client);
+  }
+}
