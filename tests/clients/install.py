@@ -29,6 +29,7 @@ JVM_OPTIONS = (
     "-XX:GuaranteedSafepointInterval=0",
     "-XX:-BytecodeVerificationRemote",
     "-Xmx256m",
+    "--enable-native-access=ALL-UNNAMED",  # for the codecs
 )
 
 

@@ -2,8 +2,15 @@
 
 import java.util.Collection;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.apache.kafka.common.errors.TimeoutException;
 
 final class Calls {
+  // It ends the life that Threads.live() runs.
+  static final class NotOpened extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
   // The threads that a client starts inherit it, so their errors name their client.
   private static final InheritableThreadLocal<String> NEWEST = new InheritableThreadLocal<>();
 
@@ -26,6 +33,15 @@ final class Calls {
   // A call that has not begun yet.
   Call call(String function) {
     return new Call(client, function);
+  }
+
+  // Runs the client's constructor. One that waits for a thread of its own times out if the process
+  // is paused, and this then throws NotOpened.
+  <T> T construct(Callable<T> constructor) {
+    var outcome = call("constructor").declares(TimeoutException.class).get(constructor);
+    if (outcome.ok()) return outcome.value();
+    closed();
+    throw new NotOpened();
   }
 
   // `type` is assigned, revoked, lost or records.

@@ -1,4 +1,4 @@
-// The workloads of README.md with Apache Kafka's Java client.
+// The command of Apache Kafka's Java client, and the workloads of README.md that test a broker.
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -16,13 +16,44 @@ public class Client {
   static final String SERVERS = System.getenv("KAFKA_BOOTSTRAP_SERVERS");
 
   public static void main(String[] arguments) {
+    if (arguments.length == 1 && arguments[0].equals("list")) {
+      Workloads.all().keySet().forEach(System.out::println);
+    } else if (SERVERS == null) {
+      refuse("KAFKA_BOOTSTRAP_SERVERS is not set: set it to the addresses of the brokers");
+    } else if (arguments.length == 1) {
+      testBroker(arguments[0]);
+    } else if (arguments.length == 2) {
+      testLibrary(arguments[0], arguments[1]);
+    } else {
+      refuse("expected a workload");
+    }
+  }
+
+  static void refuse(String reason) {
+    System.err.println(reason + "\nusage: faultline-client-java list | idempotent | transactional"
+        + " | group | WORKLOAD SEED\nWORKLOAD is one of " + Workloads.all().keySet());
+    System.exit(2);
+  }
+
+  static void testLibrary(String name, String seed) {
+    LibraryLog.watch();
+    var workload = Workloads.all().get(name);
+    if (workload == null) refuse("this release has no workload " + name + " that takes a seed");
+    try {
+      workload.accept(new Draw(Long.parseUnsignedLong(seed)));
+    } catch (NumberFormatException _) {
+      refuse("the seed is " + seed + ": expected a number from 0 to 2^64 - 1");
+    }
+  }
+
+  static void testBroker(String name) {
     LibraryLog.show();
     try {
-      switch (arguments[0]) {
+      switch (name) {
         case "idempotent" -> idempotent();
         case "transactional" -> transactional();
         case "group" -> group();
-        default -> throw new IllegalArgumentException("there is no workload " + arguments[0]);
+        default -> refuse("there is no workload " + name + " without a seed");
       }
     } catch (Exception failure) {
       endOnFailure(null, failure);
@@ -78,7 +109,7 @@ public class Client {
     var producer = producer(Map.of("transactional.id", System.getenv("INSTANCE")));
     producer.initTransactions();
     var consumer = consumer("classic");
-    for (int number = 1; ; ) {
+    for (int number = 1;;) {
       var records = consumer.poll(Duration.ofSeconds(1));
       if (records.isEmpty()) continue;
       while (true) {

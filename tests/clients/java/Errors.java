@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.KafkaException;
 
 final class Errors {
   private static final Class<?>[] PROGRAMMING_ERRORS = {ArithmeticException.class,
@@ -40,12 +41,19 @@ final class Errors {
   static List<String> types(Throwable error) {
     var mistake = programmingError(error);
     var names = new ArrayList<String>();
-    Class<?> type = (mistake == null ? unwrap(error) : mistake).getClass();
+    Class<?> type = (mistake == null ? reason(unwrap(error)) : mistake).getClass();
     do {
       names.add(type.getSimpleName());
       type = type.getSuperclass();
     } while (!type.isAssignableFrom(RuntimeException.class) && type != Error.class);
     return names;
+  }
+
+  // A plain KafkaException often only wraps the one that says what has happened.
+  private static Throwable reason(Throwable error) {
+    boolean wraps =
+        error.getClass() == KafkaException.class && error.getCause() instanceof KafkaException;
+    return wraps ? reason(error.getCause()) : error;
   }
 
   // The messages of `error` and its causes, and the place of a programming error.

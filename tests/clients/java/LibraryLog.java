@@ -1,6 +1,7 @@
 // Prints the library's log, and reports the programming errors that its threads log or let escape.
 // LIBRARY_LOG_LEVEL in the environment shows more: WARNING, INFO, FINE or FINEST.
 
+import java.util.function.Consumer;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogManager;
@@ -11,7 +12,19 @@ final class LibraryLog extends Handler {
   private static final Level SHOWN =
       Level.parse(System.getenv().getOrDefault("LIBRARY_LOG_LEVEL", "SEVERE"));
 
+  private static final InheritableThreadLocal<Consumer<String>> READER =
+      new InheritableThreadLocal<>();
+  // Its notices tell what no call does. The field keeps the logger, and so its level, alive.
+  private static final Logger CONSUMERS =
+      Logger.getLogger("org.apache.kafka.clients.consumer.internals");
+
   private LibraryLog() {}
+
+  // `reader` gets the messages of this thread, and of the threads that it starts from now on.
+  static void read(Consumer<String> reader) {
+    if (!CONSUMERS.isLoggable(Level.INFO)) CONSUMERS.setLevel(Level.INFO);
+    READER.set(reader);
+  }
 
   // Call it before the first use of the library.
   static void show() {
@@ -29,8 +42,9 @@ final class LibraryLog extends Handler {
     root.addHandler(new Handler() {
       @Override
       public void publish(LogRecord entry) {
-        boolean complains = entry.getLevel().intValue() >= Level.WARNING.intValue();
-        if (complains && Errors.programmingError(entry.getThrown()) != null) {
+        if (READER.get() != null) READER.get().accept(String.valueOf(entry.getMessage()));
+        if (entry.getLevel().intValue() < Level.WARNING.intValue()) return;
+        if (Errors.programmingError(entry.getThrown()) != null) {
           Calls.brokenOnThisThread("the library logs no programming error", text(entry));
         }
       }

@@ -27,7 +27,11 @@ final class Threads {
   static void live(Runnable life) {
     var group = new ThreadGroup("life");
     join(Thread.ofPlatform().group(group).name("application").start(() -> {
-      life.run();
+      try {
+        life.run();
+      } catch (Calls.NotOpened _) {
+        // The constructor's error has been printed, and it must have ended its threads too.
+      }
       for (int step = 0; step < EXIT_STEPS && !others(group).isEmpty(); step++) sleep(EXIT_STEP_MS);
       for (var thread : others(group)) {
         Calls.brokenOnThisThread("close() ends the client's threads",
