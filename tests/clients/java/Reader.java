@@ -153,6 +153,7 @@ final class Reader {
   ConsumerRecords<String, String> poll() {
     var timeout = Duration.ofMillis(draw.oneIn(6) ? 0 : draw.scale(10, 1500));
     boolean mustWake = wakeups.isDue();
+    var spinning = new Spinning();
     var call = wakeups.allow(call("poll"))
                    .within(timeout.toMillis() + listener.allowanceMs)
                    .declaresIf(resetsNothing(), InvalidOffsetException.class)
@@ -166,6 +167,7 @@ final class Reader {
 
     var records = outcome.value();
     if (mustWake) wakeups.missed();
+    if (records.isEmpty()) spinning.check(calls, timeout);
     if (subscribes && !records.isEmpty()) calls.partitions("records", records.partitions());
     if (records.count() > settings.number("max.poll.records")) {
       calls.broken("poll() returns at most max.poll.records", records.count() + " records");

@@ -74,6 +74,7 @@ final class Sharing {
   private ConsumerRecords<String, String> poll() {
     var timeout = Duration.ofMillis(draw.oneIn(6) ? 0 : draw.scale(10, 1500));
     boolean mustWake = wakeups.isDue();
+    var spinning = new Spinning();
     var call = wakeups.allow(calls.call("poll")).within(timeout.toMillis()).progress();
     var outcome = wakeups.note(call.get(() -> consumer.poll(timeout), r -> !r.isEmpty()));
     lifetime.works(outcome.ok() && !outcome.value().isEmpty());
@@ -81,6 +82,7 @@ final class Sharing {
 
     var records = outcome.value();
     if (mustWake) wakeups.missed();
+    if (records.isEmpty()) spinning.check(calls, timeout);
     if (settings.is("share.acquire.mode", "record_limit")
         && records.count() > settings.number("max.poll.records")) {
       calls.broken("poll() returns at most max.poll.records", records.count() + " records");
