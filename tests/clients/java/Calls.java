@@ -1,6 +1,9 @@
 // Tells the harness what one client of the library does, from its opening to its close.
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collection;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -11,6 +14,7 @@ final class Calls {
     private static final long serialVersionUID = 1;
   }
 
+  private static final String LIBRARY = "Apache Kafka " + release();
   // The threads that a client starts inherit it, so their errors name their client.
   private static final InheritableThreadLocal<String> NEWEST = new InheritableThreadLocal<>();
 
@@ -24,6 +28,7 @@ final class Calls {
     var texts = new TreeMap<String, String>();
     settings.values.forEach((key, value) -> texts.put(key, String.valueOf(value)));
     line("open")
+        .with("library", LIBRARY)
         .with("backoff_ms", backoffMs)
         .with("recovers_ms", recoversMs)
         .with("settings", texts)
@@ -66,6 +71,16 @@ final class Calls {
 
   private static void broken(String client, String promise, String text) {
     new Json("broken").with("client", client).with("promise", promise).with("text", text).print();
+  }
+
+  private static String release() {
+    try (var file = Calls.class.getResourceAsStream("/kafka/kafka-version.properties")) {
+      var properties = new Properties();
+      properties.load(file);
+      return properties.getProperty("version");
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
+    }
   }
 
   private Json line(String type) {

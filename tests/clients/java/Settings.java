@@ -3,6 +3,7 @@
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 
 final class Settings {
@@ -75,9 +76,11 @@ final class Settings {
     return this;
   }
 
-  // The least pause between retries: the documents allow a jitter of 20%, and the maximum wins.
+  // The least pause between two attempts: the documents allow a jitter of 20%, and a maximum wins.
   long backoffMs() {
-    return Math.min(number("retry.backoff.ms"), number("retry.backoff.max.ms")) * 8 / 10;
+    var pauses = Stream.of("retry.backoff.ms", "retry.backoff.max.ms", "reconnect.backoff.ms",
+        "reconnect.backoff.max.ms", "heartbeat.interval.ms");
+    return pauses.filter(this::has).mapToLong(this::number).min().orElseThrow() * 8 / 10;
   }
 
   // The time to give up one request and one connection attempt, and to back off after each.
