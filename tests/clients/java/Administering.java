@@ -12,45 +12,80 @@ import org.apache.kafka.common.errors.ApiException;
 
 final class Administering {
   private static final int LONGEST_CALL_MS = 10_000;
+  // A new client can be lucky in its choice of a broker, but hardly so often in a row.
+  private static final int COMPARISONS = 3;
 
   private final Draw draw;
   private final Settings settings;
   private final Calls calls;
   private final Admin admin;
 
-  private Administering(Draw draw) {
+  private Administering(Draw draw, Settings settings) {
     this.draw = draw;
-    settings = new Settings(draw, AdminClientConfig.configDef()).drawNetwork();
-    // The default may not be below the timeout of a request.
-    int leastMs = (int) settings.number("request.timeout.ms");
-    settings.set("default.api.timeout.ms", draw.scale(leastMs, LONGEST_CALL_MS))
-        .maybe("retries", draw.scale(0, 10));
-    calls = new Calls(settings, settings.backoffMs(),
-        settings.number("default.api.timeout.ms") + settings.reconnectsMs());
+    this.settings = settings;
+    calls = new Calls(settings, settings.backoffMs(), recoversMs());
     admin = Admin.create(settings.values);
   }
 
   static void live(Draw draw) {
-    new Administering(draw).run();
+    var settings = new Settings(draw, AdminClientConfig.configDef()).drawNetwork();
+    // The default may not be below the timeout of a request.
+    int leastMs = (int) settings.number("request.timeout.ms");
+    settings.set("default.api.timeout.ms", draw.scale(leastMs, LONGEST_CALL_MS))
+        .maybe("retries", draw.scale(0, 10));
+    new Administering(draw, settings).run();
+  }
+
+  private long recoversMs() {
+    return settings.number("default.api.timeout.ms") + settings.reconnectsMs();
   }
 
   private void run() {
     var lifetime = new Lifetime(draw, 60_000);
     while (lifetime.goesOn()) {
       var request = AdminRequests.draw(draw);
-      if (!request.succeeds() || draw.oneIn(3)) {
-        start(request, draw.oneIn(2) ? null : draw.scale(0, LONGEST_CALL_MS));
+      if (request.succeeds() && !draw.oneIn(3)) {
+        insist(request, lifetime);
       } else {
-        // An application repeats what it needs, so the success of other calls hides nothing.
-        boolean works;
-        do {
-          works = start(request, null).join();
-          lifetime.works(works);
-          if (!works) draw.sleep(100, 1000);
-        } while (!works && lifetime.goesOn());
+        start(request, draw.oneIn(2) ? null : draw.scale(0, LONGEST_CALL_MS));
       }
       if (lifetime.goesOn()) draw.sleep(10, 1000);
     }
+    close();
+  }
+
+  // Repeats the request until it succeeds, so the success of others hides nothing. A cluster need
+  // not be whole to serve it: after each failure, a new client shows whether it can.
+  private void insist(AdminRequests.Request request, Lifetime lifetime) {
+    int servedOthers = 0;
+    long sinceMs = 0;
+    while (!start(request, null).join()) {
+      lifetime.works(false);
+      long failingMs = Lifetime.nowMs() - sinceMs;
+      if (servedOthers >= COMPARISONS && failingMs > recoversMs()) {
+        calls.broken("a long-lived client can do what a new one can",
+            request.name() + " has failed for " + failingMs + " ms, and " + servedOthers
+                + " new clients have succeeded in between");
+        servedOthers = 0;
+      }
+      if (!lifetime.goesOn()) return;
+      draw.sleep(100, 1000);
+      if (servedOthers == 0) sinceMs = Lifetime.nowMs();
+      servedOthers = succeedsOnNewClient(request) ? servedOthers + 1 : 0;
+    }
+    lifetime.works(true);
+  }
+
+  private boolean succeedsOnNewClient(AdminRequests.Request request) {
+    var same = new Settings(draw, AdminClientConfig.configDef());
+    settings.values.forEach(same.values::putIfAbsent);
+    var other = new Administering(draw, same);
+    boolean succeeded = other.start(request, null).join();
+    other.close();
+    return succeeded;
+  }
+
+  private void close() {
     var timeout = draw.oneIn(2) ? null : Duration.ofMillis(draw.scale(0, 5000));
     // Without a timeout, it waits for the calls that are open.
     calls.call("close")

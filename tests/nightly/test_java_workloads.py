@@ -1,0 +1,89 @@
+"""Runs each workload of Kafka's Java client in the simulator, and checks the installer's errors."""
+
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from support.program import ANY_STATUS, faultline
+
+pytestmark = [pytest.mark.nightly, pytest.mark.needs("app", "supervisor", "java", "mvn")]
+
+WORKLOADS = "producing transacting classic-group consumer-group sharing administering".split()
+SCENARIO = """
+like = "kafka-4"
+duration = "10s"
+topic = [{ name = "in", partitions = 3 }, { name = "out", partitions = 3 }]
+cluster = { brokers = 3, config = { "group.initial.rebalance.delay.ms" = 100 } }
+
+[[program]]
+command = ["faultline-client-java", "WORKLOAD", "1"]
+suspect = "library"
+"""
+
+
+def run(*words, **variables):
+    environment = os.environ | {"PYTHONPATH": str(Path(__file__).parents[1])} | variables
+    return subprocess.run(words, capture_output=True, text=True, env=environment, timeout=600)
+
+
+def install(*libraries):
+    return run(sys.executable, "-B", "-m", "clients.install", *libraries)
+
+
+def commands_of(library):
+    installed = install(library)
+    assert installed.returncode == 0, installed.stderr
+    return Path(installed.stdout.strip())
+
+
+@pytest.mark.parametrize("workload", WORKLOADS)
+def test_a_workload_keeps_the_rules_on_a_healthy_cluster(workload, folder):
+    (folder / "s.toml").write_text(SCENARIO.replace("WORKLOAD", workload))
+    ran = faultline(
+        *("run", "s.toml", "--seed", 1, "--no-shrink", "--jobs", 1, "--json"),
+        status=ANY_STATUS,
+        variables={"PATH": f"{commands_of('java')}:{os.environ['PATH']}"},
+    )
+    [seed] = json.loads(ran.stdout)["seeds"]
+    assert seed["verdict"] == "valid", ran.stderr
+    assert seed["library_calls"] >= 10
+
+
+@pytest.mark.parametrize(("library", "lacks"), [("java", []), ("java@4.0.0", ["sharing"])])
+def test_a_release_lists_the_workloads_that_it_can_run(library, lacks):
+    listed = run(commands_of(library) / "faultline-client-java", "list").stdout.split()
+    assert listed == [workload for workload in WORKLOADS if workload not in lacks]
+
+
+@pytest.mark.parametrize(
+    ("words", "error"),
+    [
+        ([], "expected a workload"),
+        (["producing"], "no workload producing without a seed"),
+        (["idempotent", "1"], "no workload idempotent that takes a seed"),
+        (["producing", "-1"], "the seed is -1"),
+    ],
+)
+def test_the_command_refuses_bad_arguments(words, error):
+    ran = run(commands_of("java") / "faultline-client-java", *words, KAFKA_BOOTSTRAP_SERVERS="")
+    assert ran.returncode == 2
+    assert error in ran.stderr
+
+
+@pytest.mark.parametrize(
+    ("libraries", "error"),
+    [
+        (["jav"], "there is no library 'jav'"),
+        (["java@"], "is no release of java"),
+        (["java@../4.0.0"], "is no release of java"),
+        (["java", "java@4.0.0"], "two releases"),
+    ],
+)
+def test_the_installer_refuses_bad_names(libraries, error):
+    ran = install(*libraries)
+    assert (ran.returncode, ran.stdout) == (2, "")
+    assert error in ran.stderr
