@@ -1,8 +1,12 @@
 // The workload `administering`: long-lived Admin clients make most of their calls, some at once.
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -11,9 +15,10 @@ import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.common.errors.ApiException;
 
 final class Administering {
-  private static final int LONGEST_CALL_MS = 10_000;
+  private static final int LONGEST_CALL_MS = 15_000;
   // A new client can be lucky in its choice of a broker, but hardly so often in a row.
   private static final int COMPARISONS = 3;
+  private static final int COMPARE_EVERY_MS = 1000;
 
   private final Draw draw;
   private final Settings settings;
@@ -23,7 +28,8 @@ final class Administering {
   private Administering(Draw draw, Settings settings) {
     this.draw = draw;
     this.settings = settings;
-    calls = new Calls(settings, settings.backoffMs(), recoversMs());
+    calls = new Calls(settings, settings.backoffMs(),
+        settings.number("default.api.timeout.ms") + settings.reconnectsMs());
     admin = Admin.create(settings.values);
   }
 
@@ -31,13 +37,9 @@ final class Administering {
     var settings = new Settings(draw, AdminClientConfig.configDef()).drawNetwork();
     // The default may not be below the timeout of a request.
     int leastMs = (int) settings.number("request.timeout.ms");
-    settings.set("default.api.timeout.ms", draw.scale(leastMs, LONGEST_CALL_MS))
+    settings.set("default.api.timeout.ms", draw.between(leastMs, LONGEST_CALL_MS))
         .maybe("retries", draw.scale(0, 10));
     new Administering(draw, settings).run();
-  }
-
-  private long recoversMs() {
-    return settings.number("default.api.timeout.ms") + settings.reconnectsMs();
   }
 
   private void run() {
@@ -55,25 +57,35 @@ final class Administering {
   }
 
   // Repeats the request until it succeeds, so the success of others hides nothing. A cluster need
-  // not be whole to serve it: after each failure, a new client shows whether it can.
+  // not be whole to serve it: while it is slow or fails, new clients show whether it can.
   private void insist(AdminRequests.Request request, Lifetime lifetime) {
-    int servedOthers = 0;
-    long sinceMs = 0;
-    while (!start(request, null).join()) {
-      lifetime.works(false);
-      long failingMs = Lifetime.nowMs() - sinceMs;
-      if (servedOthers >= COMPARISONS && failingMs > recoversMs()) {
-        calls.broken("a long-lived client can do what a new one can",
-            request.name() + " has failed for " + failingMs + " ms, and " + servedOthers
-                + " new clients have succeeded in between");
-        servedOthers = 0;
+    // When each of the latest new clients succeeded, since the last that failed.
+    var servedAtMs = new ArrayList<Long>();
+    var result = start(request, null);
+    while (true) {
+      var succeeded = result.copy().completeOnTimeout(null, COMPARE_EVERY_MS, MILLISECONDS).join();
+      if (succeeded != null) {
+        lifetime.works(succeeded);
+        if (!succeeded) expectNoOtherServed(request, servedAtMs);
+        if (succeeded || !lifetime.goesOn()) return;
+        draw.sleep(100, 1000);
+        result = start(request, null);
       }
-      if (!lifetime.goesOn()) return;
-      draw.sleep(100, 1000);
-      if (servedOthers == 0) sinceMs = Lifetime.nowMs();
-      servedOthers = succeedsOnNewClient(request) ? servedOthers + 1 : 0;
+      if (!succeedsOnNewClient(request)) {
+        servedAtMs.clear();
+      } else if (!result.isDone()) {
+        servedAtMs.add(Lifetime.nowMs());
+      }
     }
-    lifetime.works(true);
+  }
+
+  private void expectNoOtherServed(AdminRequests.Request request, List<Long> servedAtMs) {
+    if (servedAtMs.size() < COMPARISONS) return;
+    long servedForMs = servedAtMs.getLast() - servedAtMs.getFirst();
+    if (servedForMs <= settings.reconnectsMs()) return;
+    calls.broken("a long-lived client can do what a new one can",
+        request.name() + " has failed, although " + servedAtMs.size() + " new clients in "
+            + servedForMs + " ms have all succeeded meanwhile");
   }
 
   private boolean succeedsOnNewClient(AdminRequests.Request request) {

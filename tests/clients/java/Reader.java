@@ -110,9 +110,9 @@ final class Reader {
 
   // A call that waits for the cluster. A null timeout is the default.
   Call blocking(String function, Duration timeout) {
-    long timeoutMs =
-        timeout == null ? settings.number("default.api.timeout.ms") : timeout.toMillis();
-    return wakeups.allow(call(function)).within(timeoutMs).declares(TimeoutException.class);
+    return wakeups.allow(call(function))
+        .within(settings.timeoutMs(timeout))
+        .declares(TimeoutException.class);
   }
 
   // Takes the outcome of each call().
@@ -143,7 +143,10 @@ final class Reader {
 
   void unsubscribe() {
     listener.expectCallbacks();
-    note(wakeups.allow(call("unsubscribe")).run(consumer::unsubscribe));
+    var call = wakeups.allow(call("unsubscribe"))
+                   .within(settings.number("default.api.timeout.ms") + listener.allowanceMs)
+                   .declares(TimeoutException.class);
+    note(call.run(consumer::unsubscribe));
     positions.dropped(Topics.PARTITIONS);
     pollInterval.forgetExpiry();
     subscribes = false;

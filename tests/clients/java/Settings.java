@@ -1,5 +1,6 @@
 // The settings of one client: those that a workload has drawn, and the release's defaults.
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,6 +51,11 @@ final class Settings {
 
   long number(String key) {
     return Long.parseLong(text(key));
+  }
+
+  // A null timeout is the default of the client's calls.
+  long timeoutMs(Duration timeout) {
+    return timeout == null ? number("default.api.timeout.ms") : timeout.toMillis();
   }
 
   boolean is(String key, Object value) {

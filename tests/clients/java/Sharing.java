@@ -111,8 +111,7 @@ final class Sharing {
       case 4, 5, 6, 7 -> calls.call("commitAsync").within(0).run(consumer::commitAsync);
       case 8, 9 -> wakeups.schedule(draw.scale(0, 1500));
       case 10 -> {
-        if (draw.oneIn(2))
-          wakeups.note(wakeups.allow(calls.call("unsubscribe")).run(consumer::unsubscribe));
+        if (draw.oneIn(2)) wakeups.note(blocking("unsubscribe", null).run(consumer::unsubscribe));
         subscribe();
       }
       default -> {
@@ -122,12 +121,16 @@ final class Sharing {
 
   private void commitSync() {
     var timeout = draw.oneIn(2) ? null : Duration.ofMillis(draw.scale(0, 3000));
-    var call = wakeups.allow(calls.call("commitSync"))
-                   .declares(TimeoutException.class)
-                   .within(timeout == null ? settings.number("default.api.timeout.ms")
-                                           : timeout.toMillis());
+    var call = blocking("commitSync", timeout);
     wakeups.note(
         call.get(() -> timeout == null ? consumer.commitSync() : consumer.commitSync(timeout)));
+  }
+
+  // A null timeout is the default.
+  private Call blocking(String function, Duration timeout) {
+    return wakeups.allow(calls.call(function))
+        .within(settings.timeoutMs(timeout))
+        .declares(TimeoutException.class);
   }
 
   private void acknowledged(Map<TopicIdPartition, Set<Long>> offsets, Exception error) {
