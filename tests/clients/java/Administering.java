@@ -1,13 +1,14 @@
 // The workload `administering`: long-lived Admin clients make most of their calls, some at once.
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.GroupListing;
@@ -63,8 +64,8 @@ final class Administering {
     var servedAtMs = new ArrayList<Long>();
     var result = start(request, null);
     while (true) {
-      var succeeded = result.copy().completeOnTimeout(null, COMPARE_EVERY_MS, MILLISECONDS).join();
-      if (succeeded != null) {
+      if (endsSoon(result)) {
+        boolean succeeded = result.join();
         lifetime.works(succeeded);
         if (!succeeded) expectNoOtherServed(request, servedAtMs);
         if (succeeded || !lifetime.goesOn()) return;
@@ -76,6 +77,17 @@ final class Administering {
       } else if (!result.isDone()) {
         servedAtMs.add(Lifetime.nowMs());
       }
+    }
+  }
+
+  private static boolean endsSoon(CompletableFuture<Boolean> result) {
+    try {
+      result.get(COMPARE_EVERY_MS, TimeUnit.MILLISECONDS);
+      return true;
+    } catch (TimeoutException _) {
+      return false;
+    } catch (ExecutionException | InterruptedException error) {
+      throw new IllegalStateException("nothing fails or interrupts this wait", error);
     }
   }
 
