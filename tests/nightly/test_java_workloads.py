@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -13,6 +14,16 @@ from support.program import ANY_STATUS, faultline
 pytestmark = [pytest.mark.nightly, pytest.mark.needs("app", "supervisor", "java", "mvn")]
 
 WORKLOADS = "producing transacting classic-group consumer-group sharing administering".split()
+# Bugs of release 4.4.0 that need no fault.
+LIBRARY_BUGS = (
+    r"poll\(\) waits without spinning",
+    "polls within max.poll.interval.ms",
+    "has left its group loses its partitions",
+    "commitAsync callback, .* had not ended when close",
+    "close of an idle producer",
+    "Cannot accept new calls when AdminClient is closing",
+    "transaction timeout value is not positive",
+)
 SCENARIO = """
 like = "kafka-4"
 duration = "10s"
@@ -41,15 +52,18 @@ def commands_of(library):
 
 
 @pytest.mark.parametrize("workload", WORKLOADS)
-def test_a_workload_keeps_the_rules_on_a_healthy_cluster(workload, folder):
+def test_without_faults_a_workload_finds_only_known_bugs_of_the_library(workload, folder):
     (folder / "s.toml").write_text(SCENARIO.replace("WORKLOAD", workload))
     ran = faultline(
         *("run", "s.toml", "--seed", 1, "--no-shrink", "--jobs", 1, "--json"),
         status=ANY_STATUS,
         variables={"PATH": f"{commands_of('java')}:{os.environ['PATH']}"},
     )
-    [seed] = json.loads(ran.stdout)["seeds"]
-    assert seed["verdict"] == "valid", ran.stderr
+    result = json.loads(ran.stdout)
+    [seed] = result["seeds"]
+    # Only the first finding counts, because later ones can follow from it.
+    first = result["conclusion"]["reason"]
+    assert seed["verdict"] == "valid" or re.search("|".join(LIBRARY_BUGS), first), ran.stderr
     assert seed["library_calls"] >= 10
 
 

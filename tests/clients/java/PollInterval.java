@@ -2,7 +2,7 @@
 // tells of that in its log alone.
 
 final class PollInterval {
-  private static final String EXPIRED = "consumer poll timeout has expired";
+  private static final String EXPIRED = "poll timeout has expired";
   // For the library's own thread to act on what the application has done, and the reverse.
   private static final int MARGIN_MS = 200;
 
