@@ -21,6 +21,7 @@ LIBRARY_BUGS = (
     "has left its group loses its partitions",
     "commitAsync callback, .* had not ended when close",
     "close of an idle producer",
+    "was revoked at .* which it did not own",
     "Cannot accept new calls when AdminClient is closing",
     "transaction timeout value is not positive",
 )

@@ -2,7 +2,6 @@
 // pauses, asks, changes its subscription, or is busy.
 
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -77,8 +76,7 @@ final class Consuming {
 
   private void actOnPartition() {
     var consumer = reader.consumer;
-    var owned =
-        consumer.assignment().stream().sorted(Comparator.comparing(String::valueOf)).toList();
+    var owned = reader.owned();
     if (owned.isEmpty()) return;
     var partition = draw.from(owned);
     var one = List.of(partition);
@@ -110,7 +108,7 @@ final class Consuming {
   }
 
   private void resume() {
-    run("resume", () -> reader.consumer.resume(reader.consumer.paused()));
+    run("resume", () -> reader.consumer.resume(reader.owned()));
     reader.positions.paused.clear();
   }
 

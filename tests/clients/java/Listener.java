@@ -2,6 +2,8 @@
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.common.TopicPartition;
 
@@ -9,6 +11,8 @@ final class Listener implements ConsumerRebalanceListener {
   // Callbacks do not count against the timeout of the call that runs them. So each such call has
   // this much more, and its callbacks together take no longer.
   final int allowanceMs;
+
+  final Set<TopicPartition> owned = new HashSet<>();
 
   private final Draw draw;
   private final Reader reader;
@@ -36,6 +40,7 @@ final class Listener implements ConsumerRebalanceListener {
   @Override
   public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
     reader.calls.partitions("assigned", partitions);
+    owned.addAll(partitions);
     isMember = true;
     reader.pollInterval.forgetExpiry();
     reader.positions.dropped(partitions);
@@ -48,6 +53,7 @@ final class Listener implements ConsumerRebalanceListener {
   @Override
   public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
     reader.calls.partitions("revoked", partitions);
+    owned.removeAll(partitions);
     if (!partitions.isEmpty() && reader.pollInterval.hadExpired(callBeganMs)) {
       reader.calls.broken("a member that has left its group loses its partitions",
           "onPartitionsRevoked() got " + partitions + " after max.poll.interval.ms had expired");
@@ -62,6 +68,7 @@ final class Listener implements ConsumerRebalanceListener {
   @Override
   public void onPartitionsLost(Collection<TopicPartition> partitions) {
     reader.calls.partitions("lost", partitions);
+    owned.removeAll(partitions);
     isMember = false;
     reader.pollInterval.forgetExpiry();
     reader.positions.dropped(partitions);

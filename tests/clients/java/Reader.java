@@ -152,6 +152,14 @@ final class Reader {
     subscribes = false;
   }
 
+  // Without those whose revocation has begun: the library's thread may drop them at any moment.
+  List<TopicPartition> owned() {
+    var assigned = consumer.assignment();
+    return Topics.PARTITIONS.stream()
+        .filter(p -> assigned.contains(p) && (!subscribes || listener.owned.contains(p)))
+        .toList();
+  }
+
   // Returns no records after an error.
   ConsumerRecords<String, String> poll() {
     var timeout = Duration.ofMillis(draw.oneIn(6) ? 0 : draw.scale(10, 1500));
@@ -221,7 +229,7 @@ final class Reader {
   }
 
   private void rewind(InvalidOffsetException invalid) {
-    var partitions = invalid.partitions().stream().filter(consumer.assignment()::contains).toList();
+    var partitions = owned().stream().filter(invalid.partitions()::contains).toList();
     if (partitions.isEmpty()) return;
     positions.forget(partitions);
     note(call("seekToBeginning").run(() -> consumer.seekToBeginning(partitions)));
