@@ -1,4 +1,4 @@
-"""Clients of NATS JetStream for Faultline. They speak the text protocol, so they need no library.
+"""Clients of NATS JetStream for Faultline.
 
     python3 client.py HOST,HOST,... publish    publishes to a stream with three replicas
     python3 client.py HOST,HOST,... consume    receives from a durable consumer, and acknowledges
@@ -11,91 +11,17 @@ The checker "total-queue" demands that the consumer delivers each acknowledged m
 their messages. It takes `send`, `assign` and `poll`. So a publisher prints each message for both.
 """
 
-import base64
 import itertools
-import json
-import random
-import socket
 import sys
 import time
 import uuid
 
-HOSTS = sys.argv[1].split(",")
+from connection import HOSTS, NO_CONSUMER, NO_STREAM, Refused, retry, tell
+
 STREAM = {"name": "orders", "subjects": ["orders"], "num_replicas": 3, "storage": "file"}
 CONSUMER = {"durable_name": "billing", "ack_policy": "explicit", "ack_wait": 2 * 10**9}
 DAMAGED = sys.argv[3:]
-NO_CONSUMER, NO_MESSAGE, NO_STREAM = 10014, 10037, 10059
 LEFT_OUT = -1
-ERRORS = (OSError, ValueError)
-
-
-class Refused(ConnectionError):
-    def __init__(self, error):
-        super().__init__(error["description"])
-        self.code = error.get("err_code")
-
-
-class Connection:
-    """Each request has a subscription of its own, as in NATS's libraries. A new leader may
-    acknowledge an old message again, and that must not count for another request."""
-
-    def __init__(self):
-        self.socket = socket.create_connection((random.choice(HOSTS), 4222), timeout=2)
-        self.lines = self.socket.makefile("rb")
-        self.inbox = uuid.uuid4().hex
-        self.requests = 0
-        self.socket.sendall(b'CONNECT {"verbose":false,"headers":true,"no_responders":true}\r\n')
-
-    def request(self, subject, body=""):
-        """Returns: the body of the response, and the subject for a reply to it. The body is None
-        if a pull has expired."""
-        number = self.requests = self.requests + 1
-        inbox = f"{self.inbox}.{number}"
-        commands = f"SUB {inbox} {number}\r\nUNSUB {number} 1\r\n"
-        self.socket.sendall(f"{commands}PUB {subject} {inbox} {len(body)}\r\n{body}\r\n".encode())
-        while line := self.lines.readline().decode():
-            if line.startswith("PING"):
-                self.socket.sendall(b"PONG\r\n")
-            if line.startswith(("MSG", "HMSG")):
-                words = line.split()
-                text = self.lines.read(int(words[-1]) + 2).decode(errors="replace")[:-2]
-                if int(words[2]) != number:
-                    continue
-                if words[0] == "MSG":
-                    return text, words[3]
-                if text.startswith("NATS/1.0 408"):
-                    return None, None
-                raise ConnectionError(text.splitlines()[0])
-        raise ConnectionError("the server has closed the connection")
-
-    def call(self, subject, body=""):
-        response = json.loads(self.request(subject, body)[0])
-        if "error" in response:
-            raise Refused(response["error"])
-        return response
-
-    def api(self, name, /, **body):
-        return self.call(f"$JS.API.{name}", json.dumps(body) if body else "")
-
-    def pull(self):
-        return self.request("$JS.API.CONSUMER.MSG.NEXT.orders.billing", '{"expires":1000000000}')
-
-
-def tell(kind, operation, value=None, **more):
-    print(json.dumps({"type": kind, "f": operation, "value": value} | more), flush=True)
-
-
-def retry(work, missing=()):
-    """Calls `work` with new connections until it returns. Returns None if the servers respond ten
-    times with an error code in `missing`, because one that is catching up may be wrong."""
-    refusals = 0
-    while refusals < 10:
-        try:
-            return work(Connection())
-        except ERRORS as error:
-            print(error, flush=True)
-            refusals += isinstance(error, Refused) and error.code in missing
-            time.sleep(0.5)
 
 
 def publish():
@@ -126,7 +52,8 @@ def receive(server):
     tell("invoke", "dequeue")
     value = None
     try:
-        value, reply = server.pull()
+        server.pull()
+        value, reply = server.receive() or (None, None)
     finally:
         tell("ok" if value else "info", "dequeue", value)  # An expired pull proves nothing.
     if value:
@@ -171,12 +98,8 @@ def read_replica(server, host):
 
     records = []
     for number in range(1, last_number() + 1):
-        try:
-            data = server.api("STREAM.MSG.GET.orders", seq=number)["message"].get("data", "")
-            records.append([number, base64.b64decode(data).decode(errors="replace")])
-        except Refused as error:
-            if error.code != NO_MESSAGE:
-                raise
+        if message := server.stored("orders", seq=number):
+            records.append([number, message["data"]])
     last_number()
     return records
 
