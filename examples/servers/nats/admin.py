@@ -37,8 +37,10 @@ def create(server: Connection) -> None:
 
 def ask(server: Connection, name: str, /, **body: object) -> None:
     print("asking for", name, body, flush=True)
-    server.api(name, **body)
-    print("accepted", flush=True)
+    try:
+        server.api(name, **body)
+    except Refused as error:
+        print("refused:", error, flush=True)
 
 
 def scale_stream(server: Connection) -> None:
@@ -69,7 +71,7 @@ def change(server: Connection) -> None:
     known = {one.__name__: one for one in (scale_stream, scale_consumer, move_replica, step_down)}
     changes = [known[name] for name in PLAN["changes"]]
     while changes:
-        time.sleep(random.choice((0.1, 1, 2, 4)))
+        time.sleep(random.choice((0.05, 0.5, 1, 3)))
         random.choice(changes)(server)
 
 
