@@ -15,6 +15,7 @@ from ecosystem import (
     hunt_clients,
     language_suites,
     many_machines,
+    nats_profiles,
     real_services,
     refusals,
     security,
@@ -408,6 +409,15 @@ TESTS = {
         "always` there is none",
         nodes=(),
     ),
+    **{
+        f"servers-nats-{name}": EcosystemTest(
+            partial(nats_profiles.profile, name),
+            f"NATS passes the profile `{name}` of `examples/servers/nats`, but not with a planted "
+            "mistake",
+            nodes=(),
+        )
+        for name in nats_profiles.MISTAKES
+    },
     "servers-kafka": EcosystemTest(
         servers.kafka,
         "Apache Kafka in the simulator loses records where `examples/servers/kafka` expects it, "
