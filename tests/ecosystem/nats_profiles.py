@@ -45,7 +45,7 @@ MISTAKES = {
             "profiles/mirrors.toml",
             'filter_subject = "orders.b"',
             'filter_subject = "orders.*"',
-            "duplicate",
+            "duplicate-elements",
         ),
     ],
     "work-queue-mirror": [
