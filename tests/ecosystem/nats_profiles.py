@@ -32,7 +32,9 @@ MISTAKES = {
         Mistake("admin.py", "(REPLICA_COUNTS)}", '(REPLICA_COUNTS), "max_msgs": 5}', "lost-element")
     ],
     "consumer-replicas": [
-        Mistake("admin.py", "(0, 0, 1, 3))}", '(0, 0, 1, 3)), "max_deliver": 1}', "lost-message")
+        Mistake(
+            "admin.py", "*REPLICA_COUNTS))}", '*REPLICA_COUNTS)), "max_deliver": 1}', "lost-message"
+        )
     ],
     "mirrors": [
         Mistake(
@@ -72,7 +74,9 @@ def planted(mistake, name, folder):
 
 def profile(name, program, folder):
     fetch("nats")
-    result = servers.run(program, "nats", f"nats/profiles/{name}.toml")
+    # With one replica, a crash can show the bugs of examples/findings.
+    replicated = "--set", 'program[1].environment.FEWEST_REPLICAS="3"'
+    result = servers.run(program, "nats", f"nats/profiles/{name}.toml", *replicated)
     expect(result["status"] == 0, f"status {result['status']}: {result['seeds']}")
 
     without_faults = "--set", "duration=15s", "--set", "chaos.intensity=0"
@@ -81,7 +85,7 @@ def profile(name, program, folder):
         result = servers.run(program, "nats", scenario, *without_faults)
         expect(
             result["status"] == 1 and f'"{mistake.finding}"' in json.dumps(result["seeds"]),
-            f"with {mistake.wrong}, expected {mistake.finding}: {result['headline']}",
+            f"with {mistake.wrong}, expected {mistake.finding}: {result['seeds']}",
         )
         # If NATS refuses the changed stream, everything is lost, which shows nothing of the check.
         expect(not re.match(r"(\d+) of \1 ", result["headline"]), result["headline"])

@@ -4,8 +4,10 @@
 
 The plan has the `changes` to choose from, and each `stream` and `consumer` as in NATS's API. All
 consumers belong to the stream "orders". No change permits NATS to lose a message.
+FEWEST_REPLICAS=3 in the environment avoids the bugs of one replica that docs/findings.md lists.
 """
 
+import os
 import pathlib
 import random
 import sys
@@ -15,7 +17,8 @@ import tomllib
 from connection import HOSTS, Connection, Json, Refused, retry
 
 PLAN = tomllib.loads(pathlib.Path(sys.argv[2]).read_text())
-REPLICA_COUNTS = [count for count in (1, 3, 5) if count <= len(HOSTS)]
+FEWEST_REPLICAS = int(os.environ.get("FEWEST_REPLICAS", "1"))
+REPLICA_COUNTS = [count for count in (1, 3, 5) if FEWEST_REPLICAS <= count <= len(HOSTS)]
 STREAM_EXISTS, CONSUMER_EXISTS = 10058, 10148
 
 
@@ -50,7 +53,7 @@ def scale_stream(server: Connection) -> None:
 
 def scale_consumer(server: Connection) -> None:
     """With 0, the consumer has as many replicas as its stream."""
-    config = random.choice(PLAN["consumer"]) | {"num_replicas": random.choice((0, 0, 1, 3))}
+    config = random.choice(PLAN["consumer"]) | {"num_replicas": random.choice((0, *REPLICA_COUNTS))}
     name = f"CONSUMER.CREATE.orders.{config['durable_name']}"
     ask(server, name, stream_name="orders", config=config, action="update")
 
