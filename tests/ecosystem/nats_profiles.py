@@ -1,4 +1,4 @@
-"""Tests the profiles of examples/servers/nats: each passes, and its checks find a planted mistake."""
+"""Tests that each profile of examples/servers/nats passes, and finds a planted mistake."""
 
 import json
 import re

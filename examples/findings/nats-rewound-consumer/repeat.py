@@ -1,5 +1,5 @@
-"""Shows on three real NATS servers that a restart rewinds a consumer with one replica, if its stream
-has three. README.md explains it.
+"""Shows on three real NATS servers that a restart rewinds a consumer with one replica, if its
+stream has three. README.md explains it.
 
     python3 repeat.py
 
@@ -12,7 +12,7 @@ import sys
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-from real_nats import Missed, Server, repeat, wait_for
+from real_nats import Missed, Server, repeat, wait_for  # type: ignore[import-not-found]
 
 MESSAGES = 500
 CONSUMER = {"durable_name": "billing", "ack_policy": "all", "num_replicas": 1}
@@ -20,7 +20,8 @@ INFO = "$JS.API.CONSUMER.INFO.orders.billing"
 
 
 def pull(server: Server) -> list[tuple[str, str]]:
-    return server.request("$JS.API.CONSUMER.MSG.NEXT.orders.billing", {"batch": MESSAGES}, MESSAGES)
+    subject = "$JS.API.CONSUMER.MSG.NEXT.orders.billing"
+    return list(server.request(subject, {"batch": MESSAGES}, MESSAGES))
 
 
 def run(servers: dict[str, Server]) -> bool:
@@ -41,7 +42,7 @@ def run(servers: dict[str, Server]) -> bool:
 
     def stored_bytes() -> int:
         try:
-            return block.stat().st_size
+            return int(block.stat().st_size)
         except FileNotFoundError:
             return 0
 

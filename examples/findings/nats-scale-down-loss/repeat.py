@@ -12,7 +12,7 @@ import sys
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-from real_nats import Missed, Server, repeat, wait_for
+from real_nats import Missed, Server, repeat, wait_for  # type: ignore[import-not-found]
 
 STREAM = {"name": "orders", "subjects": ["orders"]}
 ELECTED = "new stream leader"
