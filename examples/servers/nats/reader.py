@@ -57,6 +57,7 @@ def drain() -> None:
                     return
 
     tell("invoke", "drain", process="drain")
+    retry(Group("STREAM", "orders").info, MISSING)  # A stream that moves takes its consumers along.
     for host in retry(consumer.hosts, MISSING) or ():
         retry(partial(consumer.run_on, host, work_until_empty), MISSING)
     tell("ok", "drain", [], process="drain")
