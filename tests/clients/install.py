@@ -40,7 +40,7 @@ def call(*command, folder=None):
 def librdkafka(folder, release):
     call(sys.executable, "-m", "venv", folder)
     call(folder / "bin/pip", "install", "--quiet", f"confluent-kafka=={release}")
-    return [folder / "bin/python", "-B", SOURCES / "librdkafka.py"]
+    return [folder / "bin/python", "-B", SOURCES / "librdkafka"]
 
 
 def on_jvm(folder, artifact, sources, main_class):
@@ -84,7 +84,7 @@ class Library:
 
 LIBRARIES = {
     "librdkafka": Library(
-        librdkafka, pinned(SOURCES.parent / "requirements.txt", "confluent-kafka==")
+        librdkafka, pinned(SOURCES / "librdkafka/requirements.txt", "confluent-kafka==")
     ),
     "java": Library(java, KAFKA_VERSION, ("java",)),
     "streams": Library(streams, KAFKA_VERSION, ("streams", "java")),

@@ -1,4 +1,5 @@
-// The workloads of ../README.md with franz-go.
+// The workloads of ../README.md that test the broker.
+
 package main
 
 import (
@@ -91,8 +92,4 @@ func group() {
 		client.AllowRebalance()
 		time.Sleep(pause)
 	}
-}
-
-func main() {
-	map[string]func(){"idempotent": idempotent, "transactional": transactional, "group": group}[os.Args[1]]()
 }

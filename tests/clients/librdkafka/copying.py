@@ -1,12 +1,13 @@
-"""Runs the workloads of README.md with librdkafka."""
+"""The workloads of ../README.md that test the broker."""
 
 import faulthandler
 import itertools
 import os
 import sys
 import time
+from collections.abc import Iterator
 
-from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer, TopicPartition
 
 CLUSTER = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"], "log_level": 3}
 # Small batches keep several in flight, and a short timeout makes the library send batches again
@@ -30,12 +31,12 @@ CONSUMER = CLUSTER | {
 ROUND_SECONDS = 45
 
 
-def end_on_failure(error, _):
+def end_on_failure(error: KafkaError | None, _: Message) -> None:
     if error:
         sys.exit(f"not delivered: {error}")
 
 
-def idempotent():
+def idempotent() -> None:
     producer = Producer(PRODUCER | {"message.timeout.ms": 0, "on_delivery": end_on_failure})
     for number in range(900):
         producer.produce("out", f"record-{number}", f"key-{number % 8}")
@@ -45,24 +46,24 @@ def idempotent():
     producer.flush()
 
 
-def rounds(consumer):
+def rounds(consumer: Consumer) -> Iterator[tuple[list[Message], list[TopicPartition]]]:
     """Yields a few records of partitions that the consumer still has, and the offsets after
     them."""
-    records = []
+    records: list[Message] = []
 
-    def forget(_, partitions):
+    def forget(_: Consumer, partitions: list[TopicPartition]) -> None:
         gone = {each.partition for each in partitions}
         records[:] = [record for record in records if record.partition() not in gone]
 
     consumer.subscribe(["in"], on_revoke=forget, on_lost=forget)
     while True:
         record = consumer.poll(0 if records else 1)
-        if record and record.error() and record.error().fatal():
-            sys.exit(f"the consumer has failed: {record.error()}")
+        if record and (error := record.error()) and error.fatal():
+            sys.exit(f"the consumer has failed: {error}")
         if record and not record.error():
             records.append(record)
         if records and (not record or len(records) == 5):
-            ends = {each.partition(): each.offset() + 1 for each in records}
+            ends = {each.partition() or 0: (each.offset() or 0) + 1 for each in records}
             faulthandler.dump_traceback_later(ROUND_SECONDS, exit=True)
             yield records, [TopicPartition("in", partition, end) for partition, end in ends.items()]
             faulthandler.cancel_dump_traceback_later()
@@ -70,7 +71,7 @@ def rounds(consumer):
             time.sleep(0.3)
 
 
-def transactional():
+def transactional() -> None:
     producer = Producer(PRODUCER | {"transactional.id": os.environ["INSTANCE"]})
     producer.init_transactions()
     consumer = Consumer(CONSUMER)
@@ -89,7 +90,7 @@ def transactional():
         producer.commit_transaction()
 
 
-def group():
+def group() -> None:
     producer = Producer(PRODUCER | {"message.timeout.ms": 0, "on_delivery": end_on_failure})
     consumer = Consumer(CONSUMER | {"group.protocol": "consumer"})
     for records, offsets in rounds(consumer):
@@ -99,9 +100,9 @@ def group():
         consumer.commit(offsets=offsets, asynchronous=False)
 
 
-if __name__ == "__main__":
+def run(workload: str) -> None:
     try:
-        {"idempotent": idempotent, "transactional": transactional, "group": group}[sys.argv[1]]()
+        {"idempotent": idempotent, "transactional": transactional, "group": group}[workload]()
     except (KafkaException, SystemExit) as failure:
         print(failure, flush=True)
         os._exit(1)  # the destructors of the clients would wait for the brokers
