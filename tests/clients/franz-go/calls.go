@@ -86,8 +86,9 @@ func emit(kind string, members event) {
 // The life of one kgo.Client, from `open` to `close`.
 type client struct {
 	*kgo.Client
-	name   string
-	endsAt time.Time
+	name      string
+	endsAt    time.Time
+	hasFailed atomic.Bool
 	// The library may call promises for a short time after Close.
 	owed sync.WaitGroup
 }
@@ -115,7 +116,14 @@ func (c *client) open(s *settings) *client {
 	return c
 }
 
-func (c *client) lives() bool { return time.Now().Before(c.endsAt) }
+func (c *client) lives() bool { return !c.hasFailed.Load() && time.Now().Before(c.endsAt) }
+
+// A client does not go on by itself with a topic that was created again.
+func (c *client) note(err error) {
+	if errors.Is(err, kerr.UnknownTopicID) {
+		c.hasFailed.Store(true)
+	}
+}
 
 // What the documents promise of a call.
 type promise struct {
@@ -125,7 +133,10 @@ type promise struct {
 	progress bool
 }
 
-type call int64
+type call struct {
+	id     int64
+	client *client
+}
 
 func (c *client) invoke(function string, p promise) call {
 	id := lastID.Add(1)
@@ -140,12 +151,14 @@ func (c *client) invoke(function string, p promise) call {
 		members["progress"] = true
 	}
 	emit("invoke", members)
-	return call(id)
+	return call{id, c}
 }
 
-func (id call) end(err error) { id.endWith(err, true) }
+func (k call) end(err error) { k.endWith(err, true) }
 
-func (id call) endWith(err error, hasProgressed bool) {
+func (k call) endWith(err error, hasProgressed bool) {
+	id := k.id
+	k.client.note(err)
 	switch {
 	case err != nil:
 		emit("fail", event{"id": id, "error": typesOf(err), "text": err.Error()})
@@ -196,10 +209,8 @@ func (c *client) expect(holds bool, promise, format string, arguments ...any) {
 }
 
 func (c *client) close() {
-	id := c.invoke("Close", promise{progress: true})
-	c.CloseAllowingRebalance()
-	id.end(nil)
-	id = c.invoke("the callbacks after Close", promise{timeout: 5 * time.Second})
+	c.do("Close", c.CloseAllowingRebalance)
+	id := c.invoke("the callbacks after Close", promise{timeout: 5 * time.Second})
 	c.owed.Wait()
 	id.end(nil)
 	emit("close", event{"client": c.name})

@@ -70,8 +70,8 @@ func (m *groupMember) pollChecked(d *draw) []*kgo.Record {
 		m.expect(!isGone || m.polls < from, "a poll after the callback has no revoked partition", "%s", at)
 		if expected, isKnown := m.next[at]; isKnown && m.isBlocking {
 			const text = "%s returned offset %d, expected %d"
-			m.expect(record.Offset >= expected, "a consumer's offsets rise", text, at, record.Offset, expected)
-			m.expect(record.Offset <= expected, "a consumer skips no record", text, at, record.Offset, expected)
+			m.expectOfLog(record.Offset >= expected, "a consumer's offsets rise", text, at, record.Offset, expected)
+			m.expectOfLog(record.Offset <= expected, "a consumer skips no record", text, at, record.Offset, expected)
 		}
 		m.next[at] = record.Offset + 1
 	}
@@ -138,7 +138,7 @@ func beMember(p protocol) role {
 	return func(d *draw) {
 		s := connection(d)
 		s.fetching()
-		s.membership(p)
+		s.membership(p, "group-"+instance)
 		topics := choose(d, []string{"in"}, []string{"in", "out"})
 		if s.flag(0.25, "ConsumeRegex", kgo.ConsumeRegex()) {
 			topics = []string{"^(in|out)$"}

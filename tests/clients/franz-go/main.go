@@ -36,6 +36,7 @@ func main() {
 	case len(arguments) == 2 && workloads[arguments[0]] != nil:
 		seed, err := strconv.ParseUint(arguments[1], 10, 64)
 		check(err)
+		firstIDs()
 		for slot, play := range workloads[arguments[0]] {
 			go repeat(play, newDraw(seed, slot))
 		}

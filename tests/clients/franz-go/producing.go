@@ -104,10 +104,11 @@ func feed(topics ...string) role {
 		s.batching()
 		s.options = append(s.options, kgo.RecordPartitioner(kgo.ManualPartitioner()))
 		c := announce(s, forever).open(s)
-		for turn := 0; ; turn++ {
+		for turn := 0; c.lives(); turn++ {
 			record := &kgo.Record{Topic: topics[turn/partitions%len(topics)], Partition: int32(turn % partitions)}
 			c.send(ctx, c.Produce, record, s.promiseErrors(), func(error) {})
 			d.sleep(600)
 		}
+		c.close()
 	}
 }

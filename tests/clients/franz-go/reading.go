@@ -67,10 +67,10 @@ func (l *partitionLog) add(reader *client, record *kgo.Record) {
 		last = -1
 	}
 	text := fmt.Sprintf("%s has %d of %s at offset %d, after %d", placeOf(record), number, writer, record.Offset, last)
-	reader.expect(record.Offset >= l.next, "a consumer's offsets rise", "%s", text)
-	reader.expect(kind != aborted, "aborted records are not read", "%s", text)
-	reader.expect(kind != once || number > last, "idempotence writes once and in order", "%s", text)
-	reader.expect(kind != copied || number == last+1, "transactions copy exactly once", "%s", text)
+	reader.expectOfLog(record.Offset >= l.next, "a consumer's offsets rise", "%s", text)
+	reader.expectOfLog(kind != aborted, "aborted records are not read", "%s", text)
+	reader.expectOfLog(kind != once || number > last, "idempotence writes once and in order", "%s", text)
+	reader.expectOfLog(kind != copied || number == last+1, "transactions copy exactly once", "%s", text)
 	l.last[writer], l.read[record.Offset], l.next = number, string(record.Value), record.Offset+1
 	l.settle(record.Partition)
 }
@@ -81,7 +81,7 @@ func (l *partitionLog) settle(partition int32) {
 			continue
 		}
 		for _, each := range claims {
-			each.producer.expect(l.read[offset] == each.value, "an acknowledged record is at its offset",
+			each.producer.expectOfLog(l.read[offset] == each.value, "an acknowledged record is at its offset",
 				"out-%d has %.60q at offset %d, expected %.60q", partition, l.read[offset], offset, each.value)
 		}
 		delete(l.unread, offset)
@@ -99,6 +99,7 @@ func (c *client) poll(d *draw, isMember bool, from func(context.Context, int) kg
 	fetches.EachError(func(_ string, _ int32, err error) {
 		if !errors.Is(err, limited.Err()) {
 			failure = err
+			c.note(err)
 		}
 	})
 	records := fetches.Records()

@@ -172,9 +172,9 @@ const (
 const brokersSession = 45 * time.Second
 
 // The group belongs to this instance, so each of its two members gets a partition.
-func (s *settings) membership(p protocol) {
+func (s *settings) membership(p protocol, group string) {
 	d := s.d
-	set(s, "ConsumerGroup", kgo.ConsumerGroup, "group-"+instance)
+	set(s, "ConsumerGroup", kgo.ConsumerGroup, group)
 	session := set(s, "SessionTimeout", kgo.SessionTimeout, d.ms(6000, 15_000))
 	set(s, "HeartbeatInterval", kgo.HeartbeatInterval, d.ms(200, 2000))
 	const longestRebalanceMs = 30_000

@@ -56,7 +56,7 @@ func acknowledge(d *draw, c *client, records []*kgo.Record) (ended []*kgo.Record
 	for _, record := range records {
 		// An earlier delivery, whose lock has expired, may have waited in this consumer.
 		count, isFinished := finished.Load(position{record.Partition, record.Offset})
-		c.expect(!isFinished || record.DeliveryCount() <= count.(int32),
+		c.expectOfLog(!isFinished || record.DeliveryCount() <= count.(int32),
 			"a record is not delivered again after a confirmed acknowledgement",
 			"%s offset %d came as delivery %d", placeOf(record), record.Offset, record.DeliveryCount())
 		if d.chance(0.1) {

@@ -10,11 +10,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
+// New topics are copied from their start, by a new group.
+func copyingGroup() string { return "copiers-" + instance + "-" + firstIDs() }
+
 func transact(d *draw) {
 	s := connection(d)
 	s.batching()
 	s.fetching()
-	s.membership(choose(d.lasting("protocol"), classicProtocol, consumerProtocol))
+	s.membership(choose(d.lasting("protocol"), classicProtocol, consumerProtocol), copyingGroup())
 	set(s, "TransactionalID", kgo.TransactionalID, d.name)
 	const longestTransactionMs = 30_000
 	set(s, "TransactionTimeout", kgo.TransactionTimeout, d.ms(2000, longestTransactionMs))
@@ -56,7 +59,7 @@ func copyRecords(d *draw, c *client, session *kgo.GroupTransactSession, records 
 	var delivered atomic.Int32
 	var copies []*kgo.Record
 	for _, record := range records {
-		out := &kgo.Record{Topic: "out", Partition: record.Partition, Value: value(instance, record.Offset, kind, 0)}
+		out := &kgo.Record{Topic: "out", Partition: record.Partition, Value: value(copyingGroup(), record.Offset, kind, 0)}
 		copies = append(copies, out)
 		c.send(ctx, session.Produce, out, declares, func(err error) {
 			if err == nil {

@@ -14,6 +14,7 @@ from producing import feed, produce
 from reading import read_back
 from settings import Draw
 from sharing import share
+from topics import first_ids
 from transacting import transact
 
 type Role = Callable[[Draw], None]
@@ -50,6 +51,7 @@ def main() -> None:
 
             copying.run(workload)
         case [workload, seed] if workload in WORKLOADS and seed.isdecimal():
+            first_ids()
             threads = [
                 threading.Thread(target=repeat, args=(role, Draw(int(seed), slot)))
                 for slot, role in enumerate(WORKLOADS[workload])

@@ -95,6 +95,7 @@ def administer(draw: Draw) -> None:
     # The documents promise nothing for a request that is under way when the client is closed.
     for _ in range(slots):
         room.acquire()
-    with client.call("AdminClient.__exit__", progress=True):
+    with client.call("AdminClient.__exit__", progress=True) as call:
+        call.has_progressed = False
         admin.__exit__(None, None, None)
     client.closed()

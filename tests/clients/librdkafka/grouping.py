@@ -7,6 +7,7 @@ from calls import OTHER, Client, name_of
 from confluent_kafka import OFFSET_END, Consumer, Message, TopicPartition
 from reading import close, poll
 from settings import BOOLEAN, Draw, Settings, connection, fetching, membership, rejoins_ms
+from topics import expect_of_log
 
 
 class Member:
@@ -51,8 +52,8 @@ class Member:
             assert offset is not None
             expected = self.next.get(name, offset)
             text = f"{name} returned offset {offset}, expected {expected}"
-            self.client.expect(offset >= expected, "a consumer's offsets rise", text)
-            self.client.expect(offset <= expected, "a consumer skips no record", text)
+            expect_of_log(self.client, offset >= expected, "a consumer's offsets rise", text)
+            expect_of_log(self.client, offset <= expected, "a consumer skips no record", text)
             self.next[name] = offset + 1
         return records
 

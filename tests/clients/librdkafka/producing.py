@@ -57,7 +57,8 @@ class Sender:
             self.producer.purge(in_flight=in_flight)
 
     def close(self) -> None:
-        with self.client.call("Producer.close", None, [OTHER], progress=True):
+        with self.client.call("Producer.close", None, [OTHER], progress=True) as call:
+            call.has_progressed = False
             self.producer.close()
         self.client.closed()
 

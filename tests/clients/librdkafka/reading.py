@@ -7,6 +7,7 @@ import threading
 from calls import OTHER, Client
 from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Message, TopicPartition
 from settings import PARTITIONS, Draw, connection, fetching, session_ms
+from topics import expect_of_log
 
 
 def value(writer: str, number: int, kind: str, padding: int = 0) -> bytes:
@@ -43,12 +44,12 @@ class Log:
         with self._lock:
             last = self._last.get((partition, writer), -1)
             text = f"out-{partition} has {number} of {writer} at offset {offset}, after {last}"
-            reader.expect(offset >= self.next[partition], "a consumer's offsets rise", text)
-            reader.expect(kind != "aborted", "aborted records are not read", text)
+            expect_of_log(reader, offset >= self.next[partition], "a consumer's offsets rise", text)
+            expect_of_log(reader, kind != "aborted", "aborted records are not read", text)
             if kind == "idempotent":
-                reader.expect(number > last, "idempotence writes once and in order", text)
+                expect_of_log(reader, number > last, "idempotence writes once and in order", text)
             if kind == "copy":
-                reader.expect(number == last + 1, "transactions copy exactly once", text)
+                expect_of_log(reader, number == last + 1, "transactions copy exactly once", text)
             self._last[partition, writer] = number
             self._read[partition, offset] = read
             self.next[partition] = offset + 1
@@ -61,7 +62,8 @@ class Log:
 
     def _compare(self, partition: int, offset: int, producer: Client, written: bytes) -> None:
         read = self._read.get((partition, offset))
-        producer.expect(
+        expect_of_log(
+            producer,
             read == written,
             "an acknowledged record is at its offset",
             f"out-{partition} has {read!r:.80} at offset {offset}, expected {written!r:.80}",

@@ -3,6 +3,7 @@
 from calls import OTHER, Client
 from confluent_kafka import AcknowledgeType, KafkaException, Message, ShareConsumer, TopicPartition
 from settings import Draw, connection, rejoins_ms
+from topics import expect_of_log
 
 # The delivery count of each record whose acceptance or rejection the broker has confirmed.
 _finished: dict[tuple[int | None, int | None], int] = {}
@@ -61,7 +62,8 @@ def poll(client: Client, consumer: ShareConsumer, timeout_ms: int) -> list[Messa
     for record in records:
         # An earlier delivery, whose lock has expired, may have waited in this consumer.
         count = record.delivery_count() or 0
-        client.expect(
+        expect_of_log(
+            client,
             count <= _finished.get((record.partition(), record.offset()), count),
             "a record is not delivered again after a confirmed acknowledgement",
             f"in-{record.partition()} offset {record.offset()} came as delivery {count}",

@@ -9,9 +9,14 @@ from grouping import Member
 from producing import Sender
 from reading import LOG, close, value
 from settings import Draw, batching, connection, fetching, membership
+from topics import first_ids
 
 # rdkafka.h names _STATE "upon fatal error" only for the first two calls.
 DECLARED = ["retriable", "abortable", OTHER]
+
+
+def copiers(draw: Draw) -> str:
+    return f"copiers-{draw.instance}-{first_ids()}"
 
 
 class Copier:
@@ -67,7 +72,7 @@ class Copier:
         for record in records:
             partition, offset = record.partition(), record.offset()
             assert partition is not None and offset is not None
-            data = value(self.draw.instance, offset, "aborted" if is_doomed else "copy")
+            data = value(copiers(self.draw), offset, "aborted" if is_doomed else "copy")
             if not self.sender.send("out", partition, data):
                 return False
         if self.draw.chance(0.3):
@@ -127,7 +132,9 @@ def transact(draw: Draw) -> None:
     if init.failure is None:
         protocol = draw.lasting("protocol").choice(("classic", "consumer"))
         settings = connection(draw) | fetching(draw) | membership(draw, protocol)
-        member = Member(draw, settings | {"enable.auto.commit": False}, lifetime=math.inf)
+        # New topics are copied from their start, by a new group.
+        settings |= {"enable.auto.commit": False, "group.id": copiers(draw)}
+        member = Member(draw, settings, lifetime=math.inf)
         member.subscribe(["in"])
         while copier.client.lives() and member.client.lives():
             copy_some(copier, member)
