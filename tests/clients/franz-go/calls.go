@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -93,6 +94,17 @@ type client struct {
 	owed sync.WaitGroup
 }
 
+var release = sync.OnceValue(func() string {
+	if build, is := debug.ReadBuildInfo(); is {
+		for _, module := range build.Deps {
+			if module.Path == "github.com/twmb/franz-go" {
+				return "franz-go " + strings.TrimPrefix(module.Version, "v")
+			}
+		}
+	}
+	return "franz-go"
+})
+
 // The library's client is made afterwards, because its callbacks need the name.
 func announce(s *settings, lifetime time.Duration) *client {
 	c := &client{name: fmt.Sprintf("c%d", lastClient.Add(1)), endsAt: time.Now().Add(lifetime)}
@@ -103,7 +115,7 @@ func announce(s *settings, lifetime time.Duration) *client {
 		s.options = append(s.options, kgo.WithLogger(kgo.BasicLogger(os.Stderr, kgo.LogLevelDebug, prefix)))
 	}
 	emit("open", event{
-		"client": c.name, "backoff_ms": s.backoff.Milliseconds(),
+		"client": c.name, "library": release(), "backoff_ms": s.backoff.Milliseconds(),
 		"recovers_ms": s.recovers.Milliseconds(), "settings": s.shown,
 	})
 	return c

@@ -176,7 +176,7 @@ func (s *settings) membership(p protocol, group string) {
 	d := s.d
 	set(s, "ConsumerGroup", kgo.ConsumerGroup, group)
 	session := set(s, "SessionTimeout", kgo.SessionTimeout, d.ms(6000, 15_000))
-	set(s, "HeartbeatInterval", kgo.HeartbeatInterval, d.ms(200, 2000))
+	s.backoff = min(s.backoff, set(s, "HeartbeatInterval", kgo.HeartbeatInterval, d.ms(200, 2000)))
 	const longestRebalanceMs = 30_000
 	set(s, "RebalanceTimeout", kgo.RebalanceTimeout, d.ms(5000, longestRebalanceMs))
 	if d.lasting("static " + d.name).chance(0.3) {

@@ -8,7 +8,6 @@ import traceback
 from collections.abc import Callable
 
 from administering import administer
-from calls import broken
 from grouping import be_member
 from producing import feed, produce
 from reading import read_back
@@ -38,7 +37,7 @@ def repeat(role: Role, draw: Draw) -> None:
             role(draw)
             draw.sleep(1000)
     except Exception:  # noqa: BLE001
-        broken("process", "only documented exceptions are raised", traceback.format_exc())
+        traceback.print_exc()
         os._exit(1)
 
 

@@ -57,7 +57,9 @@ def arguments(draw: Draw) -> dict[str, Callable[[], list[Any]]]:
 
 
 def request(client: Client, admin: AdminClient, draw: Draw, room: threading.Semaphore) -> None:
-    function, make = draw.choice(list(arguments(draw).items()))
+    # A process uses only some functions, so that a crash in one does not hide the others.
+    usable = arguments(draw)
+    function = draw.choice([*SURE, *draw.lasting("functions").sample(list(usable), 5)])
     timeout_ms = draw.timeout_ms()
     options = {"request_timeout": timeout_ms / 1000}
     # elect_leaders() takes no timeout: examples/findings/confluent-kafka-elect-leaders.
@@ -65,7 +67,7 @@ def request(client: Client, admin: AdminClient, draw: Draw, room: threading.Sema
         timeout_ms, options = client.config["socket.timeout.ms"], {}
     futures: list[Future[object]] = []
     with client.call(function, 0):
-        result = getattr(admin, function)(*make(), **options)
+        result = getattr(admin, function)(*usable[function](), **options)
         futures = list(result.values()) if isinstance(result, dict) else [result]
     if not futures:
         room.release()
@@ -82,7 +84,7 @@ def request(client: Client, admin: AdminClient, draw: Draw, room: threading.Sema
 
 
 def administer(draw: Draw) -> None:
-    client = Client(draw, connection(draw, least_timeout_ms=100))
+    client = Client(draw, connection(draw, may_be_hasty=True))
     admin = AdminClient(client.config)
     slots = draw.randint(1, 4)
     room = threading.Semaphore(slots)

@@ -9,7 +9,7 @@ import time
 from collections.abc import Iterable, Sequence
 from typing import Any, Self
 
-from confluent_kafka import KafkaError, KafkaException, Message, TopicPartition
+from confluent_kafka import KafkaError, KafkaException, Message, TopicPartition, libversion
 from settings import Draw, Settings
 
 # rdkafka.h allows most calls "other error codes". That does not cover these, which say that the
@@ -123,10 +123,12 @@ class Client:
         }
         if contexts := os.environ.get("LIBRDKAFKA_DEBUG"):
             self.config |= {"debug": contexts, "log_level": 7}
-        self._ends_at = time.monotonic() + (lifetime or draw.lifetime())
+        lifetime = lifetime or draw.lifetime()
+        self._ends_at = time.monotonic() + (lifetime if self.is_patient else min(lifetime, 5))
         emit(
             "open",
             client=self.name,
+            library=f"librdkafka {libversion()[0]}",
             backoff_ms=least_backoff_ms(settings),
             recovers_ms=reconnects_ms(settings) + waits_ms,
             settings={name: str(value) for name, value in settings.items()},
@@ -174,7 +176,12 @@ def name_of(place: TopicPartition | Message) -> str:
 
 def least_backoff_ms(settings: Settings) -> int:
     """The jitter takes up to a quarter off."""
-    defaults = {"retry.backoff.ms": 100, "reconnect.backoff.ms": 50, "fetch.error.backoff.ms": 500}
+    defaults = {
+        "retry.backoff.ms": 100,
+        "reconnect.backoff.ms": 50,
+        "fetch.error.backoff.ms": 500,
+        "heartbeat.interval.ms": 1000,
+    }
     return int(min(settings.get(name, default) for name, default in defaults.items()) * 0.75)
 
 

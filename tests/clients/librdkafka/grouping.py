@@ -110,7 +110,8 @@ def be_member(draw: Draw, protocol: str) -> None:
     settings |= {"enable.auto.commit": draw.choice(BOOLEAN)} | draw.some(
         {
             "auto.commit.interval.ms": draw.within(200, 10_000),
-            "coordinator.query.interval.ms": draw.within(1000, 3_600_000),
+            # More overflows: examples/findings/librdkafka-coordinator-flood.
+            "coordinator.query.interval.ms": draw.within(1000, 2_147_483),
             "isolation.level": "read_uncommitted",
         }
     )

@@ -64,7 +64,7 @@ class Sender:
 
 
 def delivering(draw: Draw) -> Settings:
-    timeout_ms = 0 if draw.chance(0.15) else draw.within(100, 30_000)
+    timeout_ms = 0 if draw.chance(0.15) else draw.within(draw.choice((100, 1000)), 30_000)
     settings = batching(draw) | {
         "enable.idempotence": draw.chance(0.7),
         "message.timeout.ms": timeout_ms,
@@ -72,6 +72,7 @@ def delivering(draw: Draw) -> Settings:
     }
     if not settings["enable.idempotence"]:
         settings["acks"] = draw.choice((-1, -1, 0, 1))
+        settings |= draw.some({"queue.buffering.backpressure.threshold": draw.within(1, 1_000_000)})
     return settings | draw.some(
         {
             "partitioner": draw.choice(("random", "consistent", "murmur2_random", "fnv1a")),
@@ -82,7 +83,7 @@ def delivering(draw: Draw) -> Settings:
 
 
 def produce(draw: Draw) -> None:
-    settings = connection(draw, least_timeout_ms=100) | delivering(draw)
+    settings = connection(draw, may_be_hasty=True) | delivering(draw)
     client = Client(draw, settings)
     timeout_ms = settings["message.timeout.ms"]
     may_purge = draw.chance(0.3)

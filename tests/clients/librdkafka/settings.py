@@ -52,7 +52,8 @@ class Draw(random.Random):
         return self.within(1, 1000) if self.chance(0.25) else self.within(1000, 10_000)
 
 
-def connection(draw: Draw, least_timeout_ms: int = 1000) -> Settings:
+def connection(draw: Draw, may_be_hasty: bool = False) -> Settings:
+    least_timeout_ms = 10 if may_be_hasty and draw.chance(0.2) else 1000
     retry = draw.within(1, 2000) if draw.chance(0.5) else 100
     reconnect = draw.within(10, 2000) if draw.chance(0.5) else 100
     return {
@@ -86,8 +87,7 @@ def batching(draw: Draw) -> Settings:
             "compression.type": draw.choice(("gzip", "snappy", "lz4", "zstd")),
             "max.in.flight": draw.randint(1, 5),
             "message.max.bytes": draw.within(1000, 1_000_000),
-            "queue.buffering.backpressure.threshold": draw.within(1, 1_000_000),
-            "request.timeout.ms": draw.within(1, 30_000),
+            "request.timeout.ms": draw.within(1 if draw.chance(0.2) else 1000, 30_000),
             "sticky.partitioning.linger.ms": draw.within(0, 900_000),
         }
     )

@@ -35,10 +35,12 @@ class Copier:
         self.sender = Sender(self.client, may_purge=True, timeout_ms=None)
         self.producer = self.sender.producer
 
-    def retry(self, name: str, function: Callable[[float], None], default_ms: int | None) -> Call:
-        """Repeats a call while its error is retriable. `default_ms` bounds it if it gets -1."""
+    def retry(self, name: str, function: Callable[[float], None]) -> Call:
+        """Repeats a call while its error is retriable."""
+        # The others have no default: examples/findings/librdkafka-transaction-timeout.
+        default_ms = 2 * self.timeout_ms if name == "init_transactions" else None
         while True:
-            given_ms = None if default_ms and self.draw.chance(0.5) else self.draw.timeout_ms()
+            given_ms = None if self.draw.chance(0.4) else self.draw.timeout_ms()
             declares = [*DECLARED, *(["_STATE"] if name == "init_transactions" else [])]
             with self.client.call(name, given_ms or default_ms, declares) as call:
                 function(given_ms / 1000 if given_ms else -1)
@@ -59,9 +61,7 @@ class Copier:
         whole = self.client.call("a whole transaction", progress=True)
         has_committed = self._fill(member, records, is_doomed) and not is_doomed and self._commit()
         if not has_committed and not self.client.has_failed:
-            abort = self.retry(
-                "abort_transaction", self.producer.abort_transaction, self.timeout_ms
-            )
+            abort = self.retry("abort_transaction", self.producer.abort_transaction)
             self.client.has_failed |= abort.failure is not None
         self.sender.reports.clear()
         whole.has_progressed = has_committed
@@ -86,10 +86,10 @@ class Copier:
         def send(seconds: float) -> None:
             self.producer.send_offsets_to_transaction(offsets, metadata, seconds)
 
-        return self.retry("send_offsets_to_transaction", send, None).failure is None
+        return self.retry("send_offsets_to_transaction", send).failure is None
 
     def _commit(self) -> bool:
-        call = self.retry("commit_transaction", self.producer.commit_transaction, self.timeout_ms)
+        call = self.retry("commit_transaction", self.producer.commit_transaction)
         if call.failure is not None:
             return False
         errors = [error for error, _ in self.sender.reports if error is not None]
@@ -126,9 +126,7 @@ def copy_some(copier: Copier, member: Member) -> None:
 
 def transact(draw: Draw) -> None:
     copier = Copier(draw)
-    init = copier.retry(
-        "init_transactions", copier.producer.init_transactions, 2 * copier.timeout_ms
-    )
+    init = copier.retry("init_transactions", copier.producer.init_transactions)
     if init.failure is None:
         protocol = draw.lasting("protocol").choice(("classic", "consumer"))
         settings = connection(draw) | fetching(draw) | membership(draw, protocol)
