@@ -62,7 +62,7 @@ func administer(d *draw) {
 		// These succeed on a healthy cluster, whatever the others have done.
 		p.progress = p.timeout >= time.Second && (function == "Metadata" || function == "ListEndOffsets")
 		room <- struct{}{}
-		c.owed.Go(func() {
+		c.pending.Go(func() {
 			c.call(function, p, all[function])
 			<-room
 		})

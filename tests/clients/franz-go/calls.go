@@ -1,4 +1,4 @@
-// Prints the events that the rules judge: ../README.md.
+// Prints the events that the rules check: ../README.md.
 
 package main
 
@@ -91,7 +91,7 @@ type client struct {
 	endsAt    time.Time
 	hasFailed atomic.Bool
 	// The library may call promises for a short time after Close.
-	owed sync.WaitGroup
+	pending sync.WaitGroup
 }
 
 var release = sync.OnceValue(func() string {
@@ -223,7 +223,7 @@ func (c *client) expect(holds bool, promise, format string, arguments ...any) {
 func (c *client) close() {
 	c.do("Close", c.CloseAllowingRebalance)
 	id := c.invoke("the callbacks after Close", promise{timeout: 5 * time.Second})
-	c.owed.Wait()
+	c.pending.Wait()
 	id.end(nil)
 	emit("close", event{"client": c.name})
 }

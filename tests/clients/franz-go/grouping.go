@@ -94,10 +94,10 @@ func (m *groupMember) commit(d *draw, records []*kgo.Record) {
 			return
 		}
 		id := m.invoke("CommitOffsets onDone", promise{declares: []string{other, "ErrClientClosed", "Canceled"}, order: "commits"})
-		m.owed.Add(1)
+		m.pending.Add(1)
 		m.CommitOffsets(ctx, offsets, func(_ *kgo.Client, _ *kmsg.OffsetCommitRequest, _ *kmsg.OffsetCommitResponse, err error) {
 			id.end(err)
-			m.owed.Done()
+			m.pending.Done()
 		})
 	}
 }

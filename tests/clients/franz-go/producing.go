@@ -29,7 +29,7 @@ type producing func(context.Context, *kgo.Record, func(*kgo.Record, error))
 func (c *client) send(limit context.Context, with producing, record *kgo.Record, declares []string, then func(error)) {
 	id := c.invoke("Produce promise", promise{declares: declares, progress: true})
 	var calls atomic.Int32
-	c.owed.Add(1)
+	c.pending.Add(1)
 	with(limit, record, func(_ *kgo.Record, err error) {
 		if calls.Add(1) > 1 {
 			c.expect(false, "a promise is called once", "again with %v", err)
@@ -37,7 +37,7 @@ func (c *client) send(limit context.Context, with producing, record *kgo.Record,
 		}
 		id.end(err)
 		then(err)
-		c.owed.Done()
+		c.pending.Done()
 	})
 }
 

@@ -69,7 +69,7 @@ func copyRecords(d *draw, c *client, session *kgo.GroupTransactSession, records 
 	}
 	if kind == copied || d.chance(0.5) {
 		c.do("Flush", func() { check(c.Flush(ctx)) })
-		c.owed.Wait()
+		c.pending.Wait()
 	}
 	if !c.lives() && d.chance(0.5) {
 		return nil // it is closed amid the transaction

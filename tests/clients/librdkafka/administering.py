@@ -32,7 +32,8 @@ def arguments(draw: Draw) -> dict[str, Callable[[], list[Any]]]:
     """The arguments of each function. The topic and the group may exist or not."""
     topic, group = f"scratch-{draw.randrange(3)}", f"scratch-{draw.randrange(3)}"
     places = [TopicPartition("in", each, 0) for each in range(draw.randint(1, PARTITIONS))]
-    spec = draw.choice((OffsetSpec.earliest(), OffsetSpec.latest(), OffsetSpec.for_timestamp(1)))  # type: ignore[no-untyped-call]
+    ends = OffsetSpec.earliest(), OffsetSpec.latest()  # type: ignore[no-untyped-call]
+    spec = draw.choice((*ends, OffsetSpec.for_timestamp(1)))
     entry = ConfigEntry("retention.ms", "3600000", incremental_operation=AlterConfigOpType.SET)
     described = draw.choice(((ResourceType.TOPIC, topic), (ResourceType.BROKER, "1")))
     return {

@@ -1,4 +1,4 @@
-"""Prints the events that the rules judge: ../README.md."""
+"""Prints the events that the rules check: ../README.md."""
 
 import itertools
 import json

@@ -17,19 +17,19 @@ REPORTS_MS = 1000 + LOOK_UP_MS + PAUSE_MS
 
 
 class Sender:
-    """A producer, and the delivery reports that it owes."""
+    """A producer, and the delivery reports that are still to come."""
 
     def __init__(self, client: Client, may_purge: bool, timeout_ms: int | None) -> None:
         self.client = client
         self.producer = Producer(client.config)
-        self.owed = 0
+        self.pending = 0
         self.reports: list[tuple[KafkaError | None, Message]] = []
         self._declares = [OTHER, *(PURGED if may_purge else [])]
         self._timeout_ms = timeout_ms
 
     def send(self, topic: str, partition: int, data: bytes, key: str | None = None) -> bool:
         def report(error: KafkaError | None, record: Message) -> None:
-            self.owed -= 1
+            self.pending -= 1
             self.reports.append((error, record))
             delivery.end(error)
 
@@ -39,7 +39,7 @@ class Sender:
             self.producer.produce(topic, data, key, partition, on_delivery=report)
         if call.failure is not None:
             return False
-        self.owed += 1
+        self.pending += 1
         delivery = self.client.call("on_delivery", self._timeout_ms, self._declares, progress=True)
         return True
 
@@ -50,7 +50,9 @@ class Sender:
     def flush(self, timeout_ms: int) -> None:
         with self.client.call("flush", timeout_ms, [OTHER]):
             if self.producer.flush(timeout_ms / 1000) == 0:
-                self.client.expect(self.owed == 0, "flush waits for all", f"{self.owed} are left")
+                self.client.expect(
+                    self.pending == 0, "flush waits for all", f"{self.pending} are left"
+                )
 
     def purge(self, in_flight: bool) -> None:
         with self.client.call("purge"):

@@ -94,9 +94,9 @@ class Copier:
             return False
         errors = [error for error, _ in self.sender.reports if error is not None]
         self.client.expect(
-            not errors and self.sender.owed == 0,
+            not errors and self.sender.pending == 0,
             "a transaction commits only if all its records are delivered",
-            f"{self.sender.owed} reports are missing, and these have failed: {errors}",
+            f"{self.sender.pending} reports are missing, and these have failed: {errors}",
         )
         for _, record in self.sender.reports:
             LOG.acknowledged(self.client, record)
