@@ -153,7 +153,8 @@ func (s *settings) batching() {
 func (s *settings) fetching() {
 	d := s.d
 	s.recovers += set(s, "FetchMaxWait", kgo.FetchMaxWait, d.ms(100, 5000))
-	maybe(s, "FetchMinBytes", kgo.FetchMinBytes, int32(d.within(0, 100_000)))
+	// With 0 the broker responds at once, and the client fetches without a pause.
+	maybe(s, "FetchMinBytes", kgo.FetchMinBytes, int32(d.within(1, 100_000)))
 	maybe(s, "FetchMaxBytes", kgo.FetchMaxBytes, int32(d.within(1, 50<<20)))
 	maybe(s, "FetchMaxPartitionBytes", kgo.FetchMaxPartitionBytes, int32(d.within(1, 1<<20)))
 	maybe(s, "MaxConcurrentFetches", kgo.MaxConcurrentFetches, d.within(0, 3))
