@@ -21,7 +21,7 @@ def free_port() -> int:
 
 
 class Cluster:
-    """Node 1 is also the controller, so only the others can stop without harm."""
+    """Node 1 is also the controller, so a script that needs the cluster stops the others."""
 
     def __init__(self, folder: Path, brokers: int, settings: tuple[str, ...]) -> None:
         self.folder = folder
