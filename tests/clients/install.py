@@ -4,11 +4,13 @@ commands."""
 import argparse
 import fcntl
 import hashlib
+import platform
 import re
 import shlex
 import shutil
 import subprocess
 import sys
+import zipfile
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
@@ -56,7 +58,13 @@ def java(folder, release):
 
 
 def streams(folder, release):
-    return on_jvm(folder, f"kafka-streams:{release}", SOURCES / "streams", "Streams")
+    """RocksDB would unpack its native library at each start."""
+    java, *words = on_jvm(folder, f"kafka-streams:{release}", SOURCES / "streams", "Streams")
+    jars = Path(words[-2].split(":")[-1]).parent
+    name = {"x86_64": "linux64"}.get(platform.machine(), f"linux-{platform.machine()}")
+    with zipfile.ZipFile(next(jars.glob("rocksdbjni-*.jar"))) as jar:
+        jar.extract(f"librocksdbjni-{name}.so", folder)
+    return [java, f"-Djava.library.path={folder}", *words]
 
 
 def franz_go(folder, release):

@@ -19,6 +19,11 @@ final class Draw {
     this.random = random;
   }
 
+  // For the choices on which the processes of a run must agree.
+  static Draw common(long seed) {
+    return new Draw(new SplittableRandom(seed));
+  }
+
   // For another thread.
   Draw split() {
     return new Draw(random.split());
