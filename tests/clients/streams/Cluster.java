@@ -12,10 +12,11 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-record Cluster(short replicas, boolean hasStreamsProtocol) {
+record Cluster(short replicas, int leastSessionMs, boolean hasStreamsProtocol) {
   static final int TIMEOUT_MS = 5000;
   static final int RETRY_MS = 500;
 
@@ -28,7 +29,12 @@ record Cluster(short replicas, boolean hasStreamsProtocol) {
         create(admin, application.input().partitions, replicas);
         var features = admin.describeFeatures().featureMetadata().get().finalizedFeatures();
         var streams = features.get("streams.version");
-        return new Cluster(replicas, streams != null && streams.maxVersionLevel() > 0);
+        var node = admin.describeCluster().nodes().get().iterator().next().idString();
+        var broker = new ConfigResource(ConfigResource.Type.BROKER, node);
+        var config = admin.describeConfigs(List.of(broker)).all().get().get(broker);
+        int leastSessionMs = Integer.parseInt(config.get("group.min.session.timeout.ms").value());
+        return new Cluster(
+            replicas, leastSessionMs, streams != null && streams.maxVersionLevel() > 0);
       } catch (ExecutionException | InterruptedException | KafkaException error) {
         retryAfter("making the topics", error);
       }

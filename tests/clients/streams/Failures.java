@@ -15,7 +15,7 @@ import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler;
 import org.rocksdb.RocksDBException;
 
-record Failures(Probe probe, StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse response)
+record Failures(Probe probe, boolean replacesThreads)
     implements StreamsUncaughtExceptionHandler, KafkaStreams.StateListener {
   // The diagram of KafkaStreams.State.
   private static final Map<KafkaStreams.State, Set<KafkaStreams.State>> NEXT_STATES =
@@ -55,6 +55,7 @@ record Failures(Probe probe, StreamsUncaughtExceptionHandler.StreamThreadExcepti
       if (last != error)
         Thread.getDefaultUncaughtExceptionHandler().uncaughtException(thread, last);
     });
-    return response;
+    return replacesThreads ? StreamThreadExceptionResponse.REPLACE_THREAD
+                           : StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
   }
 }

@@ -1,8 +1,5 @@
 // The life of one KafkaStreams object: its start, the calls that an operator makes, and its close.
 
-import static org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse.REPLACE_THREAD;
-import static org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
-
 import java.time.Duration;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -73,7 +70,7 @@ final class Instance {
   }
 
   private void listen() {
-    var watch = new Failures(probe, draw.of(REPLACE_THREAD, SHUTDOWN_CLIENT));
+    var watch = new Failures(probe, draw.oneIn(2));
     streams.setUncaughtExceptionHandler(watch);
     streams.setStateListener(watch);
     if (draw.oneIn(2))

@@ -58,7 +58,7 @@ final class InstanceSettings {
     if (usesStreamsProtocol(application, cluster)) {
       settings.set("group.protocol", "streams");
     } else {
-      drawClassicGroup(settings, slot, draw);
+      drawClassicGroup(settings, cluster, slot, draw);
     }
     return settings;
   }
@@ -121,9 +121,10 @@ final class InstanceSettings {
     }
   }
 
-  private static void drawClassicGroup(Settings settings, String slot, Draw draw) {
-    settings.set("session.timeout.ms", draw.between(6000, MOST_SESSION_MS));
-    settings.set("heartbeat.interval.ms", draw.scale(300, 2000));
+  private static void drawClassicGroup(Settings settings, Cluster cluster, String slot, Draw draw) {
+    int sessionMs = draw.scale(Math.max(1500, cluster.leastSessionMs()), MOST_SESSION_MS);
+    settings.set("session.timeout.ms", sessionMs);
+    settings.set("heartbeat.interval.ms", draw.scale(200, sessionMs / 3));
     settings.set("num.standby.replicas", draw.of(0, 0, 1, 2));
     settings.maybe("acceptable.recovery.lag", draw.scale(0, 100));
     settings.maybe("max.warmup.replicas", draw.between(1, 3));

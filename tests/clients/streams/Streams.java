@@ -17,14 +17,15 @@ public final class Streams {
       WORKLOADS.keySet().forEach(System.out::println);
     } else if (arguments.length != 2 || !WORKLOADS.containsKey(arguments[0])) {
       refuse("expected `list`, or WORKLOAD SEED with one of " + WORKLOADS.keySet());
-    } else if (Settings.servers() == null) {
-      refuse("KAFKA_BOOTSTRAP_SERVERS is not set: give it the brokers' addresses");
     } else {
       run(WORKLOADS.get(arguments[0]), seed(arguments[1]));
     }
   }
 
   private static void run(LongFunction<Application> workload, long seed) {
+    if (Settings.servers() == null) {
+      refuse("KAFKA_BOOTSTRAP_SERVERS is not set: give it the brokers' addresses");
+    }
     LibraryLog.watch();
     var application = workload.apply(seed);
     System.out.println("application: " + application);
