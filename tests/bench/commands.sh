@@ -106,7 +106,7 @@ cmd_bench() {
       --program "$ROOT/build/$PRESET/packaged/faultline_packaged" "${@:2}"
   fi
   if [[ ${1:-} == shrink || ${1:-} == releases ]]; then
-    [[ $1 == shrink ]] || need_java
+    [[ $1 == shrink ]] || { need_java && with_app; }
     build_program
     exec "$PYTHON" -B "$ROOT/tests/bench/$1" \
       --program "$ROOT/build/$PRESET/cli/faultline" "${@:2}"

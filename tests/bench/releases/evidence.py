@@ -9,6 +9,14 @@ def read(*files):
     return "".join(one.read_text(errors="replace") for one in files if one.exists())
 
 
+def run_of(report):
+    """Returns the profile and the seed of the report in this folder."""
+    heading = dict(
+        re.findall(r"^(scenario|seed) +(\S+)", read(report / "report.txt"), re.MULTILINE)
+    )
+    return {"profile": heading["scenario"], "seed": heading["seed"]}
+
+
 def last_episode(report):
     """Returns the number of the report's last episode, and the events from its beginning on."""
     *_, number, events = ["", "", *EPISODE.split(read(report / "events.txt"))]
@@ -31,7 +39,7 @@ def scenario_for_fixed_release(bug, report):
     the last episode names the thread that the bug needs."""
     text = (report / "scenario.toml").read_text()
     other = text.replace(f"kafka-{bug['faulty']}", f"kafka-{bug['fixed']}")
-    assert other != text
+    assert other != text or "library" in bug  # A library is found through PATH.
     if "late" not in bug:
         return other
     fault = rf'kind = "late_thread"\n(id = .*\n)?turn = {last_episode(report)[0]}\n'
