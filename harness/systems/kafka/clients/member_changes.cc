@@ -66,11 +66,12 @@ client::Subscription MemberChanges::join(GroupProtocol protocol) {
   seat_.protocol = protocol;
   seat_.is_live = true;
   seat_.has_joined = false;
-  for (const MemberChange what : spec_.changes) {
+  for (const SubscriptionChange what : spec_.changes) {
     if (!samples_changes() || random_.chance({1, 2})) continue;
     change(what);
     // A heartbeat cannot take back its member's assignor, so only a new member goes without one.
-    if (what == MemberChange::assignor && random_.chance({1, 3})) seat_.choice.assignor.reset();
+    if (what == SubscriptionChange::assignor && random_.chance({1, 3}))
+      seat_.choice.assignor.reset();
   }
   if (roster_.has_verdict) choose_all_topics();
   client::Subscription subscription = announce(seat_.choice);
@@ -95,7 +96,7 @@ std::optional<client::Subscription> MemberChanges::next(bool is_joined) {
   } else if (roster_.has_verdict && seat_.topics != all_topics_) {
     choose_all_topics();
   } else if (samples_changes() && !roster_.is_held && state_.now() >= next_change_) {
-    change(random_.pick(std::span<const MemberChange>(spec_.changes)));
+    change(random_.pick(std::span<const SubscriptionChange>(spec_.changes)));
   } else {
     return std::nullopt;
   }
@@ -123,21 +124,21 @@ std::vector<std::string> MemberChanges::other_topics(const std::vector<std::stri
   return others;
 }
 
-void MemberChanges::change(MemberChange what) {
+void MemberChanges::change(SubscriptionChange what) {
   using enum MemberChoice::Form;
   MemberChoice& choice = seat_.choice;
   switch (what) {
-    case MemberChange::topics:
+    case SubscriptionChange::topics:
       choice.topics = other_topics(choice.topics);
       if (has_patterns() && choice.form == pattern && random_.chance({1, 3})) choice.topics.clear();
       break;
-    case MemberChange::pattern: {
+    case SubscriptionChange::pattern: {
       static constexpr std::array forms{list, pattern, pattern, both};
       choice.form = random_.pick(std::span<const MemberChoice::Form>(forms));
       choice.spelling = random_.between(std::int64_t{0}, pattern_spellings - 1);
       break;
     }
-    case MemberChange::assignor:
+    case SubscriptionChange::assignor:
       choice.assignor = choice.assignor == Assignor::range ? Assignor::uniform : Assignor::range;
       break;
   }

@@ -44,7 +44,7 @@ class MemberChanges {
   bool has_patterns() const { return seat_.protocol == GroupProtocol::consumer; }
   bool samples_changes() const { return !follows_steps_ && !state_.stopping; }
   std::vector<std::string> other_topics(const std::vector<std::string>& topics);
-  void change(MemberChange what);
+  void change(SubscriptionChange what);
   void choose_all_topics();
   client::Subscription announce(MemberChoice& choice);
 

@@ -60,7 +60,7 @@ void check_share_group(const std::string& path, const Scenario& scenario, const 
                        Problems& problems) {
   if (spec_of(scenario).like == Like::kafka_3) problems.add(path, "Kafka 3 has no share groups");
   check_members(path, scenario, group, problems);
-  if (std::ranges::count(group.changes, MemberChange::topics) < std::ssize(group.changes))
+  if (std::ranges::count(group.changes, SubscriptionChange::topics) < std::ssize(group.changes))
     problems.add(path + ".changes", "a member of a share group can change only its \"topics\"");
   if (group.rewind_every && group.reset == StartAt::latest)
     problems.add(path + ".rewind_every", "this setting needs reset = \"earliest\"");
@@ -72,7 +72,7 @@ void check_groups(const Scenario& scenario, Problems& problems) {
   for (std::size_t i = 0; i < spec_of(scenario).groups.size(); ++i) {
     const Group& group = spec_of(scenario).groups[i];
     check_members(item_path("group", i), scenario, group, problems);
-    if (std::ranges::count(group.changes, MemberChange::pattern) > 0 &&
+    if (std::ranges::count(group.changes, SubscriptionChange::pattern) > 0 &&
         std::ranges::count(group.protocols, GroupProtocol::consumer) == 0)
       problems.add(item_path("group", i) + ".changes",
                    "\"pattern\" is for the protocol \"consumer\", which 'protocols' does not name");

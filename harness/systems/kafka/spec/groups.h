@@ -18,7 +18,7 @@ struct Scenario;
 
 enum class GroupProtocol : std::uint8_t { classic, cooperative, consumer };
 enum class Assignor : std::uint8_t { uniform, range };
-enum class MemberChange : std::uint8_t { topics, pattern, assignor };
+enum class SubscriptionChange : std::uint8_t { topics, pattern, assignor };
 enum class StartAt : std::uint8_t { earliest, latest };
 enum class Isolation : std::uint8_t { read_uncommitted, read_committed };  // isolation.level
 
@@ -50,7 +50,7 @@ struct Members {
   /// Whether members subscribe by a regular expression under the consumer protocol.
   bool regex = false;
   /// What members change while they live, and when they return. Pipelines change nothing.
-  std::vector<MemberChange> changes{};
+  std::vector<SubscriptionChange> changes{};
   Range<Duration> change_every{1s, 5s};  // The time between two changes of one member.
   Range<Duration> every{10ms, 100ms};    // The time between polls.
   Range<Duration> work{1ms, 20ms};       // The time to process the records of a poll.

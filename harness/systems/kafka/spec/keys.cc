@@ -45,9 +45,9 @@ static EnumNames<ClientLibrary> names_of(ClientLibrary) {
   return names;
 }
 
-static EnumNames<MemberChange> names_of(MemberChange) {
-  using enum MemberChange;
-  static constexpr auto names = std::to_array<std::pair<MemberChange, std::string_view>>(
+static EnumNames<SubscriptionChange> names_of(SubscriptionChange) {
+  using enum SubscriptionChange;
+  static constexpr auto names = std::to_array<std::pair<SubscriptionChange, std::string_view>>(
       {{topics, "topics"}, {pattern, "pattern"}, {assignor, "assignor"}});
   return names;
 }
