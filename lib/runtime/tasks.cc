@@ -340,6 +340,7 @@ void Tasks::fire_timers(Time now) {
 void Tasks::drop_all() {
   ENSURE(Fiber::current() == nullptr);
   dropping_ = true;
+  pause_excuses_until_ = Time::min();
   while (newest_ != nullptr) {
     Fiber& fiber = *newest_;
     fiber.drop_ = Fiber::Drop::pending;

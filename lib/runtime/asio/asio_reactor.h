@@ -112,9 +112,9 @@ class AsioReactor final : public Reactor, public Tasks {
   }
 
   void arm(Time at) {
-    // The last timer is overdue only if this thread has not run.
+    // A timer is overdue only if this thread has not run.
     const Time now = machine_now();
-    if (due_at_ < now) note_pause(due_at_, now);
+    note_pause(std::min({due_at_, trims_at_, now}), now);
     due_at_ = std::max(at, now);
     armed_at_ = at;
     if (at == no_deadline) return;
@@ -127,6 +127,9 @@ class AsioReactor final : public Reactor, public Tasks {
   }
 
   void trim_later() {
+    const Time now = machine_now();
+    note_pause(std::min(trims_at_, now), now);
+    trims_at_ = now + trim_interval;
     trim_timer_.expires_after(trim_interval);
     trim_timer_.async_wait([this](const boost::system::error_code& error) {
       if (error) return;
@@ -154,6 +157,7 @@ class AsioReactor final : public Reactor, public Tasks {
   boost::asio::steady_timer timer_;
   Time armed_at_ = no_deadline;
   Time due_at_ = no_deadline;  // The same, but not before the timer was armed.
+  Time trims_at_ = no_deadline;
   boost::asio::steady_timer trim_timer_;
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> keep_running_{
       context_.get_executor()};
