@@ -31,6 +31,7 @@ class AsioReactor final : public Reactor, public Tasks {
 
   void run() override {
     context_.restart();
+    due_at_ = trims_at_ = no_deadline;  // The time between two runs is no pause.
     trim_later();
     while (fiber_count() > 0) context_.run();
   }
