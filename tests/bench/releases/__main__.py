@@ -1,8 +1,9 @@
 """Hunts in the faulty releases of bugs.toml with the general profiles for brokers or libraries.
 
 A bug counts if a failed run has its evidence, and that run's scenario does not show the evidence on
-the fixed release, if one is published. That gets as many seeds as the hunt had needed in that profile. Each
-finished hunt and check is saved in --state, so you can interrupt the benchmark and call it again.
+the fixed release, if one is published. That gets as many seeds as the hunt had needed in that
+profile. Each finished hunt and check is saved in --state, so you can interrupt the benchmark and
+call it again.
 """
 
 import argparse
@@ -156,7 +157,7 @@ def main():
         "tickets",
         nargs="*",
         metavar="TICKET",
-        help="such as KAFKA-16814, or a list of bugs.toml: studied, further, newest or blind [studied]",
+        help="such as KAFKA-16814, or a list of bugs.toml, such as `blind` [studied]",
     )
     parser.add_argument("--program", type=pathlib.Path, required=True, help=argparse.SUPPRESS)
     parser.add_argument("--minutes", type=float, default=20, help="of processor time [20]")
