@@ -81,7 +81,7 @@ struct Recovery {
   std::size_t last_call = 0;
   Time tried_until{};
   Duration allowed{};
-  bool has_progressed = false;
+  std::optional<Time> progressed{};  // For the first time.
 };
 
 /// The members, locks and transactions of a client outlive it by its own timeouts.
@@ -99,19 +99,32 @@ Time leftovers_end(const History& history) {
 /// count together.
 struct Recoveries {
   explicit Recoveries(const History& history) : begin(leftovers_end(history)) {
-    for (std::size_t index = 0; index < history.calls.size(); ++index) {
-      const Call& call = history.calls[index];
-      const Client& client = history.clients[call.client];
-      const Time last = call.ended.value_or(end_of_process(history, client));
-      if (!call.needs_cluster || last < *history.healed) continue;
-      for (Recovery* one : {&of_clients[call.client], &of_processes[client.process]}) {
-        if (!one->first_call) one->first_call = index;
-        if (last >= one->tried_until) one->last_call = index;
-        one->tried_until = std::max(one->tried_until, last);
-        one->allowed = std::max(one->allowed, client.recovers + history.grace);
-        one->has_progressed = one->has_progressed || call.has_progressed;
+    const auto for_each_try = [&](const auto& take) {
+      for (std::size_t index = 0; index < history.calls.size(); ++index) {
+        const Call& call = history.calls[index];
+        const Client& client = history.clients[call.client];
+        const Time last = call.ended.value_or(end_of_process(history, client));
+        if (!call.needs_cluster || last < *history.healed) continue;
+        take(of_clients[call.client], index, last);
+        take(of_processes[client.process], index, last);
       }
-    }
+    };
+
+    for_each_try([&](Recovery& one, std::size_t index, Time last) {
+      const Call& call = history.calls[index];
+      if (!one.first_call) one.first_call = index;
+      one.allowed = std::max(one.allowed, history.clients[call.client].recovers + history.grace);
+      if (call.has_progressed) one.progressed = std::min(one.progressed.value_or(last), last);
+    });
+    for_each_try([&](Recovery& one, std::size_t index, Time last) {
+      const Call& call = history.calls[index];
+      const Time end = one.progressed.value_or(no_deadline);
+      // A client that was idle at its deadline may have been able to work by then.
+      if (call.began > end || (call.has_progressed && call.began > deadline(history, one))) return;
+      if (std::min(last, end) < one.tried_until) return;
+      one.last_call = index;
+      one.tried_until = std::min(last, end);
+    });
   }
 
   Time deadline(const History& history, const Recovery& recovery) const {
@@ -120,7 +133,7 @@ struct Recoveries {
                         recovery.allowed);
   }
   bool has_failed(const History& history, const Recovery& recovery) const {
-    return !recovery.has_progressed && recovery.tried_until > deadline(history, recovery);
+    return recovery.tried_until > deadline(history, recovery);
   }
 
   const Time begin;
@@ -130,6 +143,7 @@ struct Recoveries {
 
 std::string outcome_in_words(const Call& call) {
   if (!call.ended) return "was still open";
+  if (call.has_progressed) return "succeeded too late";
   if (call.error.empty()) return "returned nothing";
   return "failed with " + call.error.front() +
          (call.error_text.empty() ? "" : " (" + call.error_text + ")");
@@ -140,8 +154,9 @@ std::uint64_t check_recovery(const History& history, LibraryFindings& findings) 
   const Recoveries all(history);
   const auto report = [&](const Recovery& recovery, const char* who) {
     const Call& last = history.calls[recovery.last_call];
+    // Which calls a stuck client gets is chance, so they do not tell one mistake from another.
     findings.add(
-        anomaly::no_recovery, last.function, last.client,
+        anomaly::no_recovery, history.workload, last.client,
         say("the cluster was healthy from {} on, but {} for {}, although {} are allowed. "
             "At last {}, {}",
             part::Instant{*history.healed}, who,
@@ -152,7 +167,7 @@ std::uint64_t check_recovery(const History& history, LibraryFindings& findings) 
 
   std::uint64_t recovered = 0;
   for (const auto& [client, recovery] : all.of_clients) {
-    if (recovery.has_progressed) ++recovered;
+    if (recovery.progressed) ++recovered;
     if (all.has_failed(history, recovery)) report(recovery, "it made no progress");
   }
   for (const auto& [process, recovery] : all.of_processes) {
@@ -178,7 +193,7 @@ Checked check(const History& history) {
   }
   check_callbacks(history, findings);
   check_promises(history, findings);
-  check_floods(history, findings);
+  const std::uint64_t requests = check_floods(history, findings);
   const std::uint64_t recovered = history.healed ? check_recovery(history, findings) : 0;
 
   Checked checked{.findings = std::move(findings).take(),
@@ -186,7 +201,7 @@ Checked check(const History& history) {
                   .examined = {{&timed_calls, timed},
                                {&ended_calls, ended},
                                {&healed_clients, recovered},
-                               {&sent_requests, history.requests.size()}}};
+                               {&sent_requests, requests}}};
   if (succeeded == 0) {
     checked.why_vacuous = "no call of the library succeeded";
   } else if (recovered == 0) {
@@ -208,7 +223,7 @@ bool awaits_more(const History& history) {
 
   const Recoveries all(history);
   const auto is_decided = [&](const Recovery& recovery) {
-    return recovery.has_progressed || all.has_failed(history, recovery);
+    return recovery.progressed || all.has_failed(history, recovery);
   };
   // A client that has stopped trying has nothing to show, and is not awaited beyond its time.
   for (const auto& [client, recovery] : all.of_clients) {

@@ -37,6 +37,7 @@ Time deadline_for(const History& history, const Client& client, Time from, Durat
 
 // These two rules have files of their own.
 void check_callbacks(const History& history, LibraryFindings& findings);
-void check_floods(const History& history, LibraryFindings& findings);
+/// Returns the number of requests whose client is known and promises a back-off.
+std::uint64_t check_floods(const History& history, LibraryFindings& findings);
 
 }  // namespace faultline::checkers::library

@@ -119,21 +119,29 @@ void report_flood(const History& history, std::size_t sender, const std::string&
 
 }  // namespace
 
-void check_floods(const History& history, LibraryFindings& findings) {
+std::uint64_t check_floods(const History& history, LibraryFindings& findings) {
+  struct Series {
+    std::uint64_t count = 0;
+    std::vector<Time> idle;  // When those were sent that did no work.
+  };
   // A client may have several inner ones, each with an id and loops of its own.
-  std::map<std::tuple<std::size_t, std::string, std::string>, std::vector<Time>> series;
+  std::map<std::tuple<std::size_t, std::string, std::string>, Series> series;
   for (const Request& request : history.requests) {
-    if (!request.has_worked)
-      series[{request.process, request.client_id, request.type}].push_back(request.sent);
+    Series& own = series[{request.process, request.client_id, request.type}];
+    ++own.count;
+    if (!request.has_worked) own.idle.push_back(request.sent);
   }
 
-  for (const auto& [key, sent] : series) {
+  std::uint64_t examined = 0;
+  for (const auto& [key, requests] : series) {
     const auto& [process, client_id, type] = key;
     const std::optional<std::size_t> sender = sender_of(history, process, client_id);
     if (!sender || history.clients[*sender].backoff == Duration{}) continue;
-    if (const std::optional<Flood> flood = worst_flood(history, *sender, sent))
+    examined += requests.count;
+    if (const std::optional<Flood> flood = worst_flood(history, *sender, requests.idle))
       report_flood(history, *sender, type, *flood, findings);
   }
+  return examined;
 }
 
 }  // namespace faultline::checkers::library

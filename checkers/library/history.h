@@ -76,13 +76,15 @@ struct Request {
   std::string client_id{};
   std::string type{};  // "FindCoordinator"
   Time sent{};
-  /// It has moved data or kept a session alive. A lookup, or a request that fails, has not.
+  /// It has moved data, kept a session alive or advanced a join. A lookup, or a request that fails,
+  /// has not.
   bool has_worked = false;
 };
 
 /// All lists are in the order of time.
 struct History {
-  std::string library;  // What a finding calls the library if its client does not say.
+  std::string library;     // What a finding calls the library if its client does not say.
+  std::string workload{};  // Its name is the variant of no-recovery.
   std::vector<Process> processes{};
   std::vector<Client> clients{};
   std::vector<Call> calls{};

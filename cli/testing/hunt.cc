@@ -223,6 +223,7 @@ Result<std::vector<harness::Scenario>> profiles_of(const HuntOptions& options,
                    : "");
   }
 
+  if (!options.library.empty()) TRY(check_focus_of_library(system, options.library, profiles));
   if (cluster) TRY(fit_profiles(options, *cluster, profiles));
   for (harness::Scenario& profile : profiles) {
     TRY(add_bugs(profile, options.bugs));

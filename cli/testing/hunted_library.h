@@ -1,6 +1,7 @@
 // Chooses the profiles of `faultline hunt --library`.
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -13,5 +14,9 @@ namespace faultline::cli {
 /// library's command tells them. Errors: a message for the user.
 Result<std::vector<std::string>> profiles_of_library(const harness::System& system,
                                                      const std::string& library);
+
+/// Checks that the `chosen` profiles test this library. Errors: a message for the user.
+Result<> check_focus_of_library(const harness::System& system, const std::string& library,
+                                std::span<const harness::Scenario> chosen);
 
 }  // namespace faultline::cli

@@ -45,8 +45,20 @@ Result<> copy_folder(const fs::path& from, const fs::path& to, bool is_by_conten
   return {};
 }
 
+/// One run of a library may break a rule in several ways. The result names that of `cause`, so that
+/// shrinking, the report and each replay follow it (docs/guides/testing/libraries.md).
+Scenario aimed_at(const Cause& cause, const Scenario& scenario) {
+  if (!checkers::blames_library(cause.rule)) return scenario;
+  const std::string setting =
+      fmt::format("program[0].parameters.finding={:?}", cause.rule + ": " + cause.variant);
+  ReadScenario read = read_scenario(*scenario.system, write_scenario(scenario), scenario.name,
+                                    {&setting, 1}, nullptr, IdleRuleNames::accepted);
+  if (!read.problems.empty()) return scenario;
+  return std::move(read.scenario);
+}
+
 /// Replays the run stored in the cause's report, and returns whether it still violates the same
-/// rule.
+/// rule, and for a library in the same way.
 Result<bool> fails_again(std::span<const Scenario> profiles, const fs::path& folder,
                          const Cause& cause) {
   const std::string page = TRY(load_text(folder / cause.folder / "report.html", SIZE_MAX));
@@ -57,11 +69,13 @@ Result<bool> fails_again(std::span<const Scenario> profiles, const fs::path& fol
   if (!read.problems.empty() || !summary.seed) return false;
 
   const auto is_its_profile = [&](const Scenario& profile) {
-    return starts_same_programs(read.scenario, profile);
+    return starts_same_programs(read.scenario, aimed_at(cause, profile));
   };
   if (std::ranges::none_of(profiles, is_its_profile)) return false;
-  return TRY(record_run(sample(read.scenario, *summary.seed).scenario, *summary.seed))
-      .outcome.has(cause.rule);
+  const RunOutcome outcome =
+      TRY(record_run(sample(read.scenario, *summary.seed).scenario, *summary.seed)).outcome;
+  if (!checkers::blames_library(cause.rule)) return outcome.has(cause.rule);
+  return std::ranges::contains(outcome.reasons, Reason{cause.rule, cause.variant});
 }
 
 Result<Tally> load_tally(const fs::path& folder) {
@@ -184,13 +198,15 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
   const std::string artifact = (folder / cause.folder).string();
   if (!gets_report(cause.rule)) return save_attempt(artifact + "/scenario.toml", failure);
 
-  const Failure found{
-      .scenario = failure.scenario, .seed = failure.seed, .rule = cause.rule, .program = program};
+  const Failure found{.scenario = aimed_at(cause, failure.scenario),
+                      .seed = failure.seed,
+                      .rule = cause.rule,
+                      .program = program};
   // Save the original failure first, because the hunt may be killed during shrinking. A report
   // takes two more runs, which is too much for that if they have episodes or a library.
   const bool is_of_library = checkers::blames_library(cause.rule);
   if (has_episodes(failure.scenario) || is_of_library) {
-    TRY(save_attempt(artifact + "/scenario.toml", failure));
+    TRY(save_attempt(artifact + "/scenario.toml", {found.scenario, found.seed}));
     why.must_fail = false;
   } else {
     TRY(investigate(found, {.out = artifact, .must_fail = false}));

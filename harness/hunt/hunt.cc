@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/rule_needs.h"
+#include "checkers/rules.h"
 #include "harness/hunt/corpus.h"
 #include "harness/hunt/profiles.h"
 #include "harness/hunt/runner.h"
@@ -63,7 +65,6 @@ struct Profile {
   std::uint64_t beyond_model = 0;  // The runs whose faults have left them without a verdict.
   /// The [[fault]] tables that have had no effect so far: their descriptions, by id.
   std::map<std::string, std::string> missed_faults{};
-  std::uint64_t vacuous = 0;
   std::uint64_t refused = 0;
   std::string last_refusal{};
   bool is_given_up = false;
@@ -232,10 +233,9 @@ class Hunt {
   void note_untested() {
     for (const Profile& profile : profiles_) {
       const std::string& name = profile.scenario->name;
-      // One workload of a library says nothing about another that cannot run.
-      const bool is_broken = profile.has_library && profile.vacuous > 0;
+      // One workload of a library says nothing about another.
       const bool is_missed =
-          profile.passed == 0 && (options_.own_profiles.contains(name) || is_broken ||
+          profile.passed == 0 && (options_.own_profiles.contains(name) || profile.has_library ||
                                   (tally_.passed == 0 && profile.idle + profile.beyond_model > 0));
       if (is_missed && profile.beyond_model > 0) {
         if (tally_.undecided == 0)
@@ -253,10 +253,7 @@ class Hunt {
 
   Result<> count_evidence(Profile& profile, const Attempt& attempt, const HuntOutcome& run) {
     for (const std::string& id : run.effective_faults) profile.missed_faults.erase(id);
-    if (run.verdict == RunResult::Outcome::vacuous) {
-      ++tally_.vacuous;
-      ++profile.vacuous;
-    }
+    if (run.verdict == RunResult::Outcome::vacuous) ++tally_.vacuous;
     if (run.verdict == RunResult::Outcome::unknown && run.undecided.empty()) ++profile.beyond_model;
     if (run.verdict == RunResult::Outcome::valid) {
       const bool is_idle = run.effective_faults.empty() && profile.needs_fault;
@@ -329,8 +326,10 @@ class Hunt {
 
   Result<> take_failure(Strategy strategy, const Attempt& attempt, const HuntOutcome& run) {
     TRY(take_cause(strategy, attempt, run, {run.symptoms, run.rule, run.variant, run.sentence}));
+    bool has_report = gets_report(run.rule);
     for (const HuntViolation& violation : run.further) {
-      if (options_.until_first && gets_report(violation.rule)) break;
+      if (options_.until_first && gets_report(violation.rule) && std::exchange(has_report, true))
+        continue;
       TRY(take_cause(strategy, attempt, run, violation));
     }
     return {};
@@ -338,19 +337,22 @@ class Hunt {
 
   Result<> take_cause(Strategy strategy, const Attempt& attempt, const HuntOutcome& run,
                       const HuntViolation& violation) {
-    Cause cause{
-        .symptoms = violation.symptoms,
-        .rule = violation.rule,
-        .sentence = violation.sentence,
-        .profile = attempt.scenario.name,
-        .strategy = std::string(strategy_names[static_cast<std::size_t>(strategy)]),
-        .first_run = tally_.runs,
-        .first_seconds = seconds(),
-        .failures = {{violation.symptoms.front(), 1}},
-        .folder = {},
-        .impact = run.impact,
-        .is_loss_tolerated = run.impact.any() && !reports::has_forbidden_loss(run.statistics),
-        .variant = violation.variant};
+    // Any loss belongs to the run's general cause.
+    const bool is_apart =
+        checkers::is_self_contained(violation.rule) || checkers::blames_library(violation.rule);
+    const checkers::Impact impact = is_apart ? checkers::Impact() : run.impact;
+    Cause cause{.symptoms = violation.symptoms,
+                .rule = violation.rule,
+                .sentence = violation.sentence,
+                .profile = attempt.scenario.name,
+                .strategy = std::string(strategy_names[static_cast<std::size_t>(strategy)]),
+                .first_run = tally_.runs,
+                .first_seconds = seconds(),
+                .failures = {{violation.symptoms.front(), 1}},
+                .folder = {},
+                .impact = impact,
+                .is_loss_tolerated = impact.any() && !reports::has_forbidden_loss(run.statistics),
+                .variant = violation.variant};
     // A failure is a finding even if its file cannot be written.
     Result<std::string> command = std::string();
     if (tally_.lists_more_of(cause)) {

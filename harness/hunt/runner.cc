@@ -113,9 +113,9 @@ std::string result_of(const harness::RunResult& result, const Coverage& coverage
       continue;
     std::string symptom = hunted_symptom(finding, result.sampled);
     const auto same = std::ranges::find_if(violations, [&](const HuntViolation& known) {
-      if (checkers::is_self_contained(finding.anomaly)) return known.symptoms.front() == symptom;
       // A library's mistakes do not follow from each other.
-      if (checkers::blames_library(finding.anomaly)) return known.rule == finding.anomaly;
+      if (checkers::is_self_contained(finding.anomaly) || checkers::blames_library(finding.anomaly))
+        return known.symptoms.front() == symptom;
       return !checkers::is_self_contained(known.rule) && !checkers::blames_library(known.rule);
     });
     if (same == violations.end()) {
@@ -123,8 +123,7 @@ std::string result_of(const harness::RunResult& result, const Coverage& coverage
                             finding.anomaly,
                             finding.variant,
                             to_text(finding.sentence, result.history.names)});
-    } else if (!checkers::blames_library(same->rule) &&
-               std::ranges::count(same->symptoms, symptom) == 0) {
+    } else if (std::ranges::count(same->symptoms, symptom) == 0) {
       same->symptoms.push_back(std::move(symptom));
     }
   }

@@ -2,11 +2,12 @@
 
 usage: fake_library.py WORKLOAD SEED, or fake_library.py list
 
-Its one call asks a broker for a group's coordinator. $FAKE_MISTAKES names the mistakes that it
-makes, most of which show only under a fault."""
+Its one call asks a broker for a group's coordinator, or sends the request of its workload.
+$FAKE_MISTAKES names the mistakes that it makes, most of which show only under a fault."""
 
 import itertools
 import json
+import math
 import os
 import socket
 import struct
@@ -16,7 +17,8 @@ import time
 MISTAKES = os.environ.get("FAKE_MISTAKES", "").split()
 TIMEOUT = 2.0
 BACKOFF = 0.1
-FIND_COORDINATOR = 10
+INVALID_GROUP_ID = 24
+REBALANCE_IN_PROGRESS = 27
 
 
 def say(kind, **members):
@@ -27,12 +29,27 @@ def string(text):
     return struct.pack(">h", len(text)) + text.encode()
 
 
+FIND_COORDINATOR = 10, string("g")
+# Each broker refuses this group at once, which the library takes as a success.
+SYNC_GROUP = 14, string("") + struct.pack(">i", 1) + string("m") + struct.pack(">i", 0)
+LIST_GROUPS = 16, b""
+REQUESTS = {
+    "administering": FIND_COORDINATOR,
+    "busy": FIND_COORDINATOR,
+    "syncing": SYNC_GROUP,
+    "listing": LIST_GROUPS,
+}
+if "produces" in MISTAKES:
+    REQUESTS["producing"] = FIND_COORDINATOR
+
+
 class Client:
-    def __init__(self, name):
+    def __init__(self, name, request):
         self.name = name
+        self.request = request
         self.brokers = itertools.cycle(os.environ["KAFKA_BOOTSTRAP_SERVERS"].split(","))
         self.connection = None
-        self.has_given_up = False
+        self.gives_up_until = 0
 
     def exchange(self, deadline):
         """Returns the error code of the response. Raises OSError."""
@@ -41,7 +58,8 @@ class Client:
             host, port = next(self.brokers).rsplit(":", 1)
             self.connection = socket.create_connection((host, int(port)), left)
         self.connection.settimeout(None if "waits" in MISTAKES else left)
-        request = struct.pack(">hhi", FIND_COORDINATOR, 0, 1) + string(self.name) + string("g")
+        api, body = self.request
+        request = struct.pack(">hhi", api, 0, 1) + string(self.name) + body
         self.connection.sendall(struct.pack(">i", len(request)) + request)
         response = self.connection.recv(1000)
         if not response:
@@ -54,14 +72,20 @@ class Client:
         broken = 0
         while time.monotonic() < deadline:
             try:
-                if not self.has_given_up and self.exchange(deadline) == 0:
+                error = self.exchange(deadline) if time.monotonic() >= self.gives_up_until else None
+                if error in (0, INVALID_GROUP_ID):
                     return broken
+                if error == REBALANCE_IN_PROGRESS:
+                    continue
             except OSError as error:
                 if self.connection is not None:
                     self.connection.close()
                 self.connection = None
                 broken += 1
-                self.has_given_up = "gives-up" in MISTAKES
+                if "gives-up" in MISTAKES:
+                    self.gives_up_until = math.inf
+                if "dozes" in MISTAKES:
+                    self.gives_up_until = time.monotonic() + 21
                 if "leaks" in MISTAKES:
                     raise KeyError("connection") from error
                 if "exits" in MISTAKES:
@@ -71,8 +95,10 @@ class Client:
         raise TimeoutError
 
 
-def work(seed, pause):
-    client = Client("c1")
+def work(workload, seed):
+    if "syncs-with-simulator" in MISTAKES and is_simulated():
+        workload = "syncing"
+    client = Client("c1", REQUESTS[workload])
     say(
         "open",
         client="c1",
@@ -86,6 +112,10 @@ def work(seed, pause):
     # This mistake stands for one of a broker, because the library makes it beside only one kind.
     if "blames-simulator" in MISTAKES and is_simulated():
         say("broken", client="c1", promise="the broker is real")
+    if "boasts-early" in MISTAKES:
+        say("broken", client="c1", promise='it is "modest"')
+    if "lingers" in MISTAKES:
+        say("invoke", id=-1, client="c1", f="linger", timeout_ms=100_000)
 
     for call in itertools.count():
         say(
@@ -98,7 +128,7 @@ def work(seed, pause):
             progress=True,
         )
         try:
-            broken = client.find()
+            broken = sum(client.find() for _ in range(200 if workload == "listing" else 1))
         except (TimeoutError, KeyError) as error:
             say("fail", id=call, error=[type(error).__name__], text=str(error))
         else:
@@ -107,7 +137,7 @@ def work(seed, pause):
                 say("ok", id=call)
             if broken and "miscounts" in MISTAKES:
                 say("broken", client="c1", promise="the count is exact", text=f"{broken} too many")
-        time.sleep(pause)
+        time.sleep(0.002 if workload == "busy" else 0.3)
 
 
 def is_simulated():
@@ -122,7 +152,7 @@ def is_simulated():
 if __name__ == "__main__":
     if sys.argv[1:] == ["list"]:
         print("administering\nproducing" if "boasts" in MISTAKES else "administering")
-    elif sys.argv[1] in ("administering", "busy"):
-        work(int(sys.argv[2]), pause=0.002 if sys.argv[1] == "busy" else 0.3)
+    elif sys.argv[1] in REQUESTS:
+        work(sys.argv[1], int(sys.argv[2]))
     else:
         sys.exit(f"there is no workload {sys.argv[1]}")

@@ -98,6 +98,40 @@ def test_a_stall_of_the_program_excuses_only_its_own_length(stall):
     assert re.search("call-overdue: .* Faults of its process explain 3 s", text)
 
 
+def test_a_kill_ends_the_excuse_of_a_pause():
+    pause = '{ at = "500ms", kind = "pause", node = "app", for = "1s" }'
+    kill = '{ at = "1s", kind = "kill", node = "app", restart_after = "100ms" }'
+    file = scenario(pause, kill, HELD.replace('"2s"', '"2500ms"'))
+    assert "violated: call-overdue" in run(LIVENESS, file, mistakes="waits")
+
+
+def test_progress_after_the_deadline_is_no_recovery_although_the_run_goes_on():
+    text = run(LIVENESS, scenario(RESET), mistakes="dozes lingers")
+    assert re.search("no-recovery: .* 13 s are allowed.* succeeded too late", text)
+
+
+@pytest.mark.parametrize(
+    ("keys", "waits"), [("", False), ('parameters.finding = "call-overdue: linger"', True)]
+)
+def test_a_broken_run_ends_at_the_healing_unless_it_names_another_finding(keys, waits):
+    text = run(1, scenario(RESET, keys=keys), mistakes="leaks lingers")
+    assert "undeclared-error" in text
+    assert ("call-overdue" in text) == waits
+
+
+@pytest.mark.parametrize(
+    ("error", "status"), [("REBALANCE_IN_PROGRESS", 0), ("NOT_COORDINATOR", LIVENESS)]
+)
+def test_a_new_join_needs_no_back_off(error, status):
+    fault = ERRORS.replace("FindCoordinator", "SyncGroup").replace("retriable", error)
+    text = run(status, scenario(fault, workload="syncing"), mistakes="floods")
+    assert ("violated: request-flood" in text) == (status == LIVENESS)
+
+
+def test_successful_requests_without_probes_are_no_flood():
+    run(0, scenario(workload="listing"), "--set", "duration=2s")
+
+
 def test_each_seed_gives_the_workload_another_seed_and_replays():
     def seed_in(seed):
         text = run(1, scenario(RESET), "--seed", seed, mistakes="leaks")
@@ -115,6 +149,7 @@ def test_a_run_without_a_readable_history_or_a_success_is_not_valid():
 def test_the_keys_of_an_application_are_refused():
     assert "prints its own history" in run(2, scenario(keys='reads = ["in"]'))
     assert "expected a number" in run(2, scenario(keys='parameters.seed = "x"'))
+    assert "and its variant" in run(2, scenario(keys='parameters.finding = "call-overdue"'))
 
 
 # --- the hunt ---
@@ -145,6 +180,23 @@ def test_a_hunt_does_not_pass_if_one_workload_cannot_run():
     assert "library-java-producing: no run proved anything" in text
 
 
+def test_a_hunt_does_not_pass_if_one_workload_had_no_run():
+    text = hunt(1, "--library", "java", "--runs", 1, mistakes="boasts produces").text
+    assert "library-java-administering: no run proved anything" in text
+
+
+@pytest.mark.parametrize(
+    ("library", "focus", "words"),
+    [
+        ("nonsense", "groups", "no profile has this library"),
+        ("java", "groups", "groups does not test this library"),
+        ("franz-go", "library-java-administering", "does not test this library"),
+    ],
+)
+def test_a_hunt_refuses_a_focus_that_misses_its_library(library, focus, words):
+    assert words in hunt(2, "--library", library, "--focus", focus, "--runs", 1).text
+
+
 def test_a_hunt_refuses_a_library_that_it_cannot_run():
     assert "no profile has this library" in hunt(2, "--library", "java@4.2.0").text
     missing = faultline("hunt", "--library", "java", status=2, variables={"PATH": ""})
@@ -160,6 +212,33 @@ def test_each_rule_that_one_run_breaks_is_a_finding_of_its_own():
         ["undeclared-error: find fails with KeyError"],
         ["request-flood: FindCoordinator"],
     ]
+
+
+def test_each_variant_of_a_rule_gets_its_own_report_which_the_next_hunt_replays():
+    options = "--focus", scenario(RESET), "--runs", 1, "--shrink-runs", 3, "--json"
+    causes = hunt(1, *options, mistakes="boasts-early miscounts").json["causes"]
+    assert [cause["variant"] for cause in causes] == ['it is "modest"', "the count is exact"]
+    first, second = (pathlib.Path("hunt", cause["folder"], "scenario.toml") for cause in causes)
+    assert "reset" not in first.read_text()
+    assert "reset" in second.read_text()
+
+    # The second report still breaks the rule, but only in the first way.
+    kept = hunt(1, *options, mistakes="boasts-early").json["causes"]
+    assert [cause["folder"] for cause in kept] == [causes[0]["folder"]]
+
+
+def test_no_recovery_is_named_after_the_workload():
+    options = "--focus", scenario(RESET), "--runs", 1, "--no-reports", "--json"
+    (cause,) = hunt(1, *options, mistakes="gives-up").json["causes"]
+    assert cause["symptoms"] == ["no-recovery: administering"]
+
+
+def test_real_runs_that_miss_the_fault_do_not_blame_our_broker():
+    lost = '{ at = "2s", kind = "lost_response", when = "after SyncGroup", node = "actor" }'
+    options = "--focus", scenario(lost), "--first", "--shrink-runs", 0, "--repeat-on", "real.toml"
+    (cause,) = hunt(1, *options, "--json", mistakes="leaks syncs-with-simulator").json["causes"]
+    assert cause["repetition"]["outcome"] == "not-tried"
+    assert "one of its faults had no effect" in cause["repetition"]["sentence"]
 
 
 @pytest.mark.parametrize(

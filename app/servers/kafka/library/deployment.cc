@@ -21,12 +21,14 @@ namespace library = checkers::library;
 // No run waits for a timeout that is meant to be endless.
 constexpr Duration library_wait_max = 10min;
 constexpr Duration library_wait_step = 500ms;
+constexpr std::int64_t library_steps_between_checks = 10;
 constexpr std::size_t library_lines_max = 1'000'000;
 constexpr std::size_t quoted_line_bytes_max = 300;
 
 Expectation expectation_of_library(const Scenario& scenario) {
   Program program = programs_of(scenario).front();
   program.command = library_command(program);
+  program.parameters.erase(finding_parameter);  // The workload must run as it does without it.
   Identity identity = *Identity::of(program);
   return {.program = std::move(program),
           .identity = std::move(identity),
@@ -62,6 +64,7 @@ class LibraryDeployment final : public Deployment {
         cluster_(cluster().system().deploy(run)),
         broker_(kafka_broker(run, BrokerInsides::of(*cluster_), &requests_)) {
     history_.library = fmt::format("{}", fmt::join(expectation_.program.command, " "));
+    history_.workload = library_workload(programs_of(run.scenario).front());
     history_.brokers = std::ssize(cluster().access(run.scenario).brokers);
     history_.grace = run.scenario.liveness_bound;
     context_.hooks.take_line = std::bind_front(&LibraryDeployment::take_line, this);
@@ -100,8 +103,10 @@ class LibraryDeployment final : public Deployment {
     }
 
     history_.healed = now();
+    std::int64_t steps = 0;
     for (update_history(); library::awaits_more(history_); update_history()) {
       if (instances_->failure() || !unchecked_.empty()) return;
+      if (steps++ % library_steps_between_checks == 0 && has_found_enough()) return;
       if (now() - *history_.healed >= library_wait_max) {
         run_.result.exemptions.push_back(
             {"the library's longest timeouts", "they end more than 10 minutes after the healing"});
@@ -145,7 +150,8 @@ class LibraryDeployment final : public Deployment {
   }
 
   void before_end(const std::string& node) override {
-    if (!is_instance(node)) cluster_->before_end(node);
+    if (!is_instance(node)) return cluster_->before_end(node);
+    on_pause(node, false);  // A pause ends with its process.
   }
 
   void on_fault(const FaultSpec& fault, const std::string& node) override {
@@ -269,13 +275,39 @@ class LibraryDeployment final : public Deployment {
     }
   }
 
-  void report_history() {
-    for (SentRequest& request : requests_) {
-      history_.requests.push_back({request.start, std::move(request.client_id),
+  library::Checked check_history() {
+    history_.requests.clear();  // Some have got their responses since.
+    for (const SentRequest& request : requests_) {
+      history_.requests.push_back({request.start, request.client_id,
                                    std::string(to_string(request.api)),
                                    run_.since_begin(request.sent), request.has_worked});
     }
-    library::Checked checked = library::check(history_);
+    return library::check(history_);
+  }
+
+  bool is_failure(const checkers::Finding& finding) const {
+    return !std::ranges::contains(run_.scenario.tolerate, finding.anomaly);
+  }
+
+  /// Any finding is wanted, unless the scenario names one.
+  bool is_wanted(const checkers::Finding& finding) const {
+    const auto& parameters = programs_of(run_.scenario).front().parameters;
+    const auto named = parameters.find(finding_parameter);
+    return named == parameters.end() ||
+           named->second.text == finding.anomaly + ": " + finding.variant;
+  }
+
+  bool has_found_enough() {
+    return std::ranges::any_of(check_history().findings, [this](const checkers::Finding& finding) {
+      return is_failure(finding) && is_wanted(finding);
+    });
+  }
+
+  void report_history() {
+    library::Checked checked = check_history();
+    // Shrinking and reports follow the first finding of a rule.
+    std::ranges::stable_partition(checked.findings,
+                                  std::bind_front(&LibraryDeployment::is_wanted, this));
     for (const library::Call& call : history_.calls)
       run_.result.operations.push_back(operation_of(history_, call));
     run_.result.service.emplace();  // The time of a call, such as a poll, is no latency.
@@ -283,11 +315,10 @@ class LibraryDeployment final : public Deployment {
     run_.result.metrics.push_back({"library_clients", "clients", history_.clients.size()});
     run_.result.metrics.push_back({"library_calls", "calls", history_.calls.size()});
 
-    const auto is_failure = [this](const checkers::Finding& finding) {
-      return !std::ranges::contains(run_.scenario.tolerate, finding.anomaly);
-    };
     const bool is_explained =
-        !unchecked_.empty() || std::ranges::any_of(checked.findings, is_failure);
+        !unchecked_.empty() ||
+        std::ranges::any_of(checked.findings,
+                            std::bind_front(&LibraryDeployment::is_failure, this));
     for (checkers::Finding& finding : checked.findings) run_.report(std::move(finding));
     if (is_explained || checked.why_vacuous.empty()) return;
 

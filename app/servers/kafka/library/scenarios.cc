@@ -8,6 +8,7 @@
 #include "app/servers/kafka/error_codes.h"
 #include "app/servers/kafka/request_probes.h"
 #include "base/text.h"
+#include "checkers/rules.h"
 #include "harness/systems/kafka/spec/spec.h"
 
 namespace faultline::harness {
@@ -125,6 +126,13 @@ void check_library_tables(const Scenario& scenario, Problems& problems) {
   const auto seed = program.parameters.find("seed");
   if (seed != program.parameters.end() && !integer_value<std::uint32_t>(seed->second.text))
     problems.add(path + ".parameters.seed", "expected a number from 0 to 4294967295");
+
+  const auto finding = program.parameters.find(finding_parameter);
+  if (finding == program.parameters.end()) return;
+  const std::string& text = finding->second.text;
+  if (!text.contains(": ") || !checkers::blames_library(text.substr(0, text.find(": "))))
+    problems.add(path + ".parameters.finding",
+                 "expected a rule for libraries and its variant, such as \"call-overdue: poll\"");
 }
 
 void sample_library_tables(SampledScenario& sampled) {
@@ -164,6 +172,11 @@ std::vector<Scenario> library_variants(const Scenario& profile) {
     }
   }
   return variants;
+}
+
+std::string library_workload(const Program& program) {
+  const auto seed = std::ranges::find(program.command, seed_word);
+  return seed == program.command.begin() ? "" : *(seed - 1);
 }
 
 std::vector<std::string> library_command(const Program& program) {

@@ -10,6 +10,9 @@
 
 namespace faultline::harness {
 
+/// This parameter names the finding that a run waits for and reports first, as "RULE: VARIANT".
+inline constexpr const char* finding_parameter = "finding";
+
 // Each function requires tests_library() of its scenario.
 void check_library_tables(const Scenario& scenario, Problems& problems);
 /// Sets the workload's seed, unless `parameters.seed` states it, and picks the error codes.
@@ -19,5 +22,7 @@ std::vector<Scenario> library_variants(const Scenario& profile);
 
 /// Returns the command with the workload's seed. Requires: its scenario was sampled.
 std::vector<std::string> library_command(const Program& program);
+/// Returns the word of the command before its seed, or else the last one.
+std::string library_workload(const Program& program);
 
 }  // namespace faultline::harness

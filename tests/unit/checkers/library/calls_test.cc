@@ -67,7 +67,7 @@ class PrintedCalls {
     return all;
   }
 
-  History history{.library = "fake"};
+  History history{.library = "fake", .workload = "calling"};
   std::string client;
 
  private:
@@ -267,9 +267,9 @@ TEST_CASE("library: a client has its own time and the cluster's to recover") {
 
   const int id = out.invoke();
   out.wait(1s);
-  CHECK(out.symptoms() == Symptoms{"no-recovery: call"});
+  CHECK(out.symptoms() == Symptoms{"no-recovery: calling"});
   out.print("{'type':'ok','progress':false,'id':" + std::to_string(id) + "}");
-  CHECK(out.symptoms() == Symptoms{"no-recovery: call"});
+  CHECK(out.symptoms() == Symptoms{"no-recovery: calling"});
   if (!is_replaced) CHECK_FALSE(awaits_more(out.history));
 }
 
@@ -281,7 +281,46 @@ TEST_CASE("library: one client that works does not hide another that is stuck") 
   out.ok(out.invoke());
   CHECK(awaits_more(out.history));
   out.wait(16s);
-  CHECK(out.symptoms() == Symptoms{"no-recovery: call"});
+  CHECK(out.symptoms() == Symptoms{"no-recovery: calling"});
+}
+
+TEST_CASE("library: progress is too late only if the client was trying at its deadline") {
+  PrintedCalls out;
+  out.heal();
+  out.fail(out.invoke());
+  Symptoms expected;
+  SECTION("in time, and later failures do not count") {
+    out.wait(15s);
+    out.ok(out.invoke());
+    out.wait(1min);
+    out.fail(out.invoke());
+  }
+  SECTION("after a rest") { out.wait(1min); }
+  SECTION("in a call that outlasts the deadline") {
+    const int id = out.invoke();
+    out.wait(15s + 1ns);
+    out.ok(id);
+    expected = {"no-recovery: calling"};
+  }
+  SECTION("after a failure beyond the deadline") {
+    out.wait(16s);
+    out.fail(out.invoke());
+    expected = {"no-recovery: calling"};
+  }
+  out.ok(out.invoke());
+  CHECK(out.symptoms() == expected);
+}
+
+TEST_CASE("library: only requests under a promised back-off count as examined") {
+  PrintedCalls out;
+  out.send(3, 1s);
+  out.send(2, 1s, true);
+  out.open("c2");
+  out.history.clients[1].backoff = {};
+  out.send(7, 1s);
+  out.client = "unknown";
+  out.send(11, 1s);
+  CHECK(check(out.history).examined.back().second == 5);
 }
 
 TEST_CASE("library: the run waits for the timeout of a call from before the healing") {
