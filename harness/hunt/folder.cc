@@ -47,7 +47,7 @@ Result<> copy_folder(const fs::path& from, const fs::path& to, bool is_by_conten
 
 /// One run of a library may break a rule in several ways. The result names that of `cause`, so that
 /// shrinking, the report and each replay follow it (docs/guides/testing/libraries.md).
-Scenario aimed_at(const Cause& cause, const Scenario& scenario) {
+Scenario targeted_at(const Cause& cause, const Scenario& scenario) {
   if (!checkers::blames_library(cause.rule)) return scenario;
   const std::string setting =
       fmt::format("program[0].parameters.finding={:?}", cause.rule + ": " + cause.variant);
@@ -69,7 +69,7 @@ Result<bool> fails_again(std::span<const Scenario> profiles, const fs::path& fol
   if (!read.problems.empty() || !summary.seed) return false;
 
   const auto is_its_profile = [&](const Scenario& profile) {
-    return starts_same_programs(read.scenario, aimed_at(cause, profile));
+    return starts_same_programs(read.scenario, profile);
   };
   if (std::ranges::none_of(profiles, is_its_profile)) return false;
   const RunOutcome outcome =
@@ -198,7 +198,7 @@ Result<> report_cause(const fs::path& folder, const std::string& program, Cause&
   const std::string artifact = (folder / cause.folder).string();
   if (!gets_report(cause.rule)) return save_attempt(artifact + "/scenario.toml", failure);
 
-  const Failure found{.scenario = aimed_at(cause, failure.scenario),
+  const Failure found{.scenario = targeted_at(cause, failure.scenario),
                       .seed = failure.seed,
                       .rule = cause.rule,
                       .program = program};

@@ -187,8 +187,12 @@ void add_programs(Topology& topology, std::span<const Program> programs) {
 
 ExternalProgram external_program(const Program& program) {
   // The seed of a library's workload is a number that each run samples, as it does its faults.
+  // The finding that the run waits for never reaches the workload.
   ProgramSpec spec = program;
-  if (program.suspect == Suspect::library) spec.parameters.erase("seed");
+  if (program.suspect == Suspect::library) {
+    spec.parameters.erase("seed");
+    spec.parameters.erase("finding");
+  }
   ExternalProgram external = external_program(spec);
   std::string& text = external.description;
   if (!program.built_in.empty()) text += "the built-in server " + program.name;

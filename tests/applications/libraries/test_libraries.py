@@ -6,6 +6,7 @@ import pathlib
 import re
 import shlex
 import sys
+import tomllib
 
 import pytest
 
@@ -106,8 +107,9 @@ def test_a_kill_ends_the_excuse_of_a_pause():
 
 
 def test_progress_after_the_deadline_is_no_recovery_although_the_run_goes_on():
-    text = run(LIVENESS, scenario(RESET), mistakes="dozes lingers")
-    assert re.search("no-recovery: .* 13 s are allowed.* succeeded too late", text)
+    file = scenario(RESET, keys='parameters.finding = "call-overdue: linger"')
+    text = run(LIVENESS, file, mistakes="dozes lingers")
+    assert "1 no-recovery" in text
 
 
 @pytest.mark.parametrize(
@@ -215,7 +217,7 @@ def test_each_rule_that_one_run_breaks_is_a_finding_of_its_own():
 
 
 def test_each_variant_of_a_rule_gets_its_own_report_which_the_next_hunt_replays():
-    options = "--focus", scenario(RESET), "--runs", 1, "--shrink-runs", 3, "--json"
+    options = "--focus", scenario(RESET), "--runs", 1, "--json"
     causes = hunt(1, *options, mistakes="boasts-early miscounts").json["causes"]
     assert [cause["variant"] for cause in causes] == ['it is "modest"', "the count is exact"]
     first, second = (pathlib.Path("hunt", cause["folder"], "scenario.toml") for cause in causes)
@@ -259,3 +261,11 @@ def test_a_finding_is_repeated_on_the_real_cluster_before_the_library_is_blamed(
     again = pathlib.Path("hunt", cause["folder"], "on-cluster.toml")
     seed = again.read_text().split()[2]
     run(int(outcome == "repeated"), again, "--seed", seed, "--allow-commands", mistakes=mistake)
+
+
+def test_a_hunt_on_a_real_cluster_also_names_the_variant_in_its_scenario():
+    options = "--focus", scenario(RESET), "--first", "--shrink-runs", 0, "--cluster", "real.toml"
+    (cause,) = hunt(1, *options, "--json", mistakes="leaks").json["causes"]
+    saved = tomllib.loads(pathlib.Path("hunt", cause["folder"], "scenario.toml").read_text())
+    (program,) = (one for one in saved["program"] if one.get("suspect") == "library")
+    assert program["parameters"]["finding"] == cause["symptoms"][0]

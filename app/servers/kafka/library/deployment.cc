@@ -28,7 +28,6 @@ constexpr std::size_t quoted_line_bytes_max = 300;
 Expectation expectation_of_library(const Scenario& scenario) {
   Program program = programs_of(scenario).front();
   program.command = library_command(program);
-  program.parameters.erase(finding_parameter);  // The workload must run as it does without it.
   Identity identity = *Identity::of(program);
   return {.program = std::move(program),
           .identity = std::move(identity),
