@@ -13,6 +13,7 @@
 #include "harness/hunt/corpus.h"
 #include "harness/hunt/profiles.h"
 #include "harness/hunt/runner.h"
+#include "harness/scenario/rolls.h"
 #include "harness/scenario/sampling.h"
 
 namespace faultline::harness {
@@ -253,6 +254,10 @@ class Hunt {
 
   Result<> count_evidence(Profile& profile, const Attempt& attempt, const HuntOutcome& run) {
     for (const std::string& id : run.effective_faults) profile.missed_faults.erase(id);
+    if (run.verdict == RunResult::Outcome::valid &&
+        !unfinished_rolls(attempt.scenario, run.effective_faults).empty())
+      tally_.add_condition("not done",
+                           "some valid runs ended before their roll had hit each server");
     if (run.verdict == RunResult::Outcome::vacuous) ++tally_.vacuous;
     if (run.verdict == RunResult::Outcome::unknown && run.undecided.empty()) ++profile.beyond_model;
     if (run.verdict == RunResult::Outcome::valid) {

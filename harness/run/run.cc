@@ -10,6 +10,7 @@
 #include "harness/run/operation_service.h"
 #include "harness/run/property_commands.h"
 #include "harness/run/unapplied_rules.h"
+#include "harness/scenario/rolls.h"
 #include "harness/steps/step_reader.h"
 
 namespace faultline::harness {
@@ -77,6 +78,20 @@ std::vector<Omission> families_left_waiting(const SampledScenario& sampled,
                          .is_random = true});
   }
   return omissions;
+}
+
+// The episodes end at `duration`, also in the middle of a roll.
+void report_unfinished_rolls(Run& run) {
+  for (const auto& [name, hit] : unfinished_rolls(run.scenario, run.result.effective_faults)) {
+    const std::string roll = "the roll of chaos." + name;
+    run.result.omissions.push_back({.what = roll + " was not finished",
+                                    .why = "it hit " + std::to_string(hit) + " of " +
+                                           std::to_string(run.topology.servers.size()) +
+                                           " servers"});
+    if (hit == 0)
+      run.report({.anomaly = std::string(checkers::anomaly::vacuous),
+                  .sentence = roll + " hit no server"});
+  }
 }
 
 }  // namespace
@@ -547,6 +562,7 @@ RunResult Run::conclude() {
     report({.anomaly = std::string(checkers::anomaly::vacuous),
             .sentence = "no episode began, because there is no fault for one"});
   }
+  if (result.episodes > 0 && !has_failed()) report_unfinished_rolls(*this);
   if (is_set_up_ && broken_.empty() && result.log.vacuity.operations == 0 && has_applied_no_rule())
     report({.anomaly = std::string(checkers::anomaly::vacuous),
             .sentence = "no rule was applied to anything"});

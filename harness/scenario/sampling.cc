@@ -7,6 +7,7 @@
 #include "base/sort.h"
 #include "checkers/rules.h"
 #include "harness/faults/fault_reach.h"
+#include "harness/scenario/rolls.h"
 #include "harness/scenario/text_values.h"
 #include "harness/system.h"
 
@@ -52,7 +53,8 @@ class FaultSampler {
       scenario_.tolerate.emplace_back(missed);
     Families families;
     for (const auto& [name, family] : scenario_.chaos.families) {
-      if (sampled_.stays(SwarmGroup::chaos, "chaos." + name)) families.emplace_back(name, family);
+      if (family.node == each_server || sampled_.stays(SwarmGroup::chaos, "chaos." + name))
+        families.emplace_back(name, family);
     }
     sampled_.has_chaos = !families.empty() && scenario_.chaos.intensity.numerator > 0;
     if (has_episodes(scenario_)) {
@@ -155,7 +157,10 @@ class FaultSampler {
       const Families& drawn_from = is_restart ? restarts : others;
       const auto& first = is_step ? step->second : draw(drawn_from, random);
       // A step waits for no probe, because it would be lost if none came.
-      add_to_episode(turn, is_step ? std::string(any_moment) : moment, first);
+      if (is_step)
+        add_to_episode(turn, std::string(any_moment), first, id_of_roll_step(first.first, turn));
+      else
+        add_to_episode(turn, moment, first);
       Families seconds = others;
       // A restart that waits for a probe of its own can hit the recovery from the first one.
       for (const auto& one : restarts) {
@@ -168,12 +173,12 @@ class FaultSampler {
   }
 
   void add_to_episode(std::int64_t turn, const std::string& moment,
-                      const Families::value_type& family) {
+                      const Families::value_type& family, const std::string& id = {}) {
     FaultSpec fault;
     static_cast<FaultParameters&>(fault) = family.second;
     fault.kind = *family_kind(family.first, family.second);
     fault.turn = turn;
-    fault.id = family.first + "-" + std::to_string(turn);
+    fault.id = id.empty() ? family.first + "-" + std::to_string(turn) : id;
     const bool is_targeted = moment != any_moment && !waits_for_target(topology_, fault);
     if (is_targeted) {
       fault.when = moment;
