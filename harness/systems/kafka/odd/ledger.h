@@ -8,7 +8,9 @@
 #include <span>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "broker/security/acl/binding.h"
 #include "checkers/verdict.h"
 #include "harness/run/run.h"
 #include "harness/systems/kafka/odd/oddities.h"
@@ -20,11 +22,19 @@ struct Failure {
   std::string what;     // It continues a sentence about the request: "got no response".
 };
 
+/// The ACLs of the one round that may deny rights, from before their creation until their deletion
+/// is confirmed. Two such rounds would share the bindings of the cluster.
+struct Denial {
+  std::string node;  // It is empty if there is no such round.
+  std::vector<acl::Binding> bindings;
+};
+
 class Ledger {
  public:
   /// Returns a name that no other round of the run has.
   std::string new_name() { return "odd-" + std::to_string(++rounds_) + "-x"; }
   void count_checked_request() { ++checked_; }
+  Denial& denial() { return denial_; }
 
   /// `sending` says who sent the request where, and `at` counts from the start of the workload.
   void add(const Request& request, std::span<const Oddity> oddities, const Failure& failure,
@@ -40,6 +50,7 @@ class Ledger {
  private:
   std::uint64_t rounds_ = 0;
   std::uint64_t checked_ = 0;
+  Denial denial_;
   std::set<std::pair<protocol::ApiKey, std::string>> known_;
   /// By the variant and the odd fields.
   std::map<std::pair<std::string, std::string>, checkers::Finding> findings_;

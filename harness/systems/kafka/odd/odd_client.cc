@@ -148,11 +148,11 @@ class OddRound {
   }
 
   /// The brokers may have created a topic for each name that a request has mentioned.
-  void clean_up() {
-    if (is_denied_)
-      static_cast<void>(admin_.delete_acls({{.permission = acl::Permission::deny}}, soon()));
+  ClientResult<> clean_up() {
+    TRY(restore_rights(env_, state_, node_, admin_, ledger_));
     for (const char* const topic : {"name", "other", "unknown"})
       static_cast<void>(admin_.delete_topic(variables_[topic], soon()));
+    return {};
   }
 
  private:
@@ -219,7 +219,8 @@ class OddRound {
     const auto is_odd = [](const Admin& admin) {
       return admin.actions == std::vector{AdminAction::odd_requests};
     };
-    return state_.spec.cluster.config.contains("authorizer.class.name") &&
+    return ledger_.denial().node.empty() &&
+           state_.spec.cluster.config.contains("authorizer.class.name") &&
            state_.spec.actions.empty() && std::ranges::all_of(state_.spec.admins, is_odd);
   }
 
@@ -240,17 +241,26 @@ class OddRound {
     // A resource with any ACL is closed to all others.
     acl::Binding rest = binding(ResourceType::cluster, Operation::all);
     rest.permission = acl::Permission::allow;
-    TRY(admin_.create_acls({rest}, soon()));
 
-    std::vector<acl::Binding> denials;
+    std::vector<acl::Binding> bindings{rest};
     for (const ResourceType type :
          {ResourceType::topic, ResourceType::group, ResourceType::transactional_id})
-      denials.push_back(binding(type, Operation::all));
+      bindings.push_back(binding(type, Operation::all));
     for (const Operation operation : {Operation::describe, Operation::describe_configs,
                                       Operation::alter_configs, Operation::create})
-      denials.push_back(binding(ResourceType::cluster, operation));
+      bindings.push_back(binding(ResourceType::cluster, operation));
+
+    // The denials must never be in force without `rest`, even if their request arrives late.
+    ledger_.denial() = {node_, bindings};
+    TRY(admin_.create_acls({rest}, soon()));
+    TRY(admin_.create_acls(bindings, soon()));
     is_denied_ = true;
-    return admin_.create_acls(denials, soon());
+    return {};
+  }
+
+  const char* rights() const {
+    if (is_denied_) return ", without rights,";
+    return ledger_.denial().node.empty() ? "" : ", perhaps without rights on the cluster,";
   }
 
   ClientResult<> send_odd_request() {
@@ -302,7 +312,7 @@ class OddRound {
     const bool is_of_group = recipient_of(plausible.api) == Recipient::group_coordinator;
     ledger_.add(
         with_oddities(plausible, oddities), oddities, failure,
-        fmt::format("{}{}{} sent to {}", node_, is_denied_ ? ", without rights," : "",
+        fmt::format("{}{}{} sent to {}", node_, rights(),
                     is_of_group ? fmt::format(" (with {})", group_.name) : "", to_string(server)),
         state_.run.since_begin(state_.now()));
   }
@@ -440,8 +450,32 @@ ClientResult<> play_round(Env& env, RunState& state, const std::string& node, cl
                           RandomStream& random, Ledger& ledger) {
   OddRound round(env, state, node, admin, random, ledger);
   ClientResult<> outcome = round.run();
-  round.clean_up();
+  TRY(round.clean_up());
   return outcome;
+}
+
+ClientResult<> restore_rights(Env& env, RunState& state, const std::string& node,
+                              client::Admin& admin, Ledger& ledger) {
+  if (ledger.denial().node != node) return {};
+  std::vector<acl::Filter> all;
+  for (const acl::Binding& one : ledger.denial().bindings)
+    all.push_back({one.resource_type, one.name, one.pattern_type, one.principal, one.host,
+                   one.operation, one.permission});
+  std::vector<acl::Filter> denials = all;
+  std::erase_if(denials, [](const auto& one) { return one.permission != acl::Permission::deny; });
+
+  // The denials go first, because they alone would close the cluster to everybody.
+  for (const std::vector<acl::Filter>& filters : {denials, all}) {
+    for (;;) {
+      const auto deleted =
+          admin.delete_acls(filters, after(env.clock.now(), state.attempt_timeout()));
+      if (deleted) break;
+      if (!deleted.error().retriable()) return deleted.error();
+      TRY(sleep_until(after(env.clock.now(), 50ms)));
+    }
+  }
+  ledger.denial() = {};
+  return {};
 }
 
 }  // namespace faultline::harness::odd

@@ -18,4 +18,9 @@ namespace faultline::harness::odd {
 client::ClientResult<> play_round(Env& env, RunState& state, const std::string& node,
                                   client::Admin& admin, RandomStream& random, Ledger& ledger);
 
+/// Deletes the ACLs that a round of this node has made, also in an earlier process. Suspends, until
+/// the cluster responds. Errors: the cluster has refused, or the process ends.
+client::ClientResult<> restore_rights(Env& env, RunState& state, const std::string& node,
+                                      client::Admin& admin, Ledger& ledger);
+
 }  // namespace faultline::harness::odd

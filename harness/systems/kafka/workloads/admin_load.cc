@@ -55,6 +55,10 @@ class AdminLoad {
     for (const auto& [topic, id] : state_.remade.unfinished(node_))
       remake_topic(env_, state_, admin_, node_, topic, id);
     undo_script();
+    if (const Outcome restored =
+            odd::restore_rights(env_, state_, node_, admin_, ledger_.odd_requests);
+        !restored)
+      count(AdminAction::odd_requests, restored);
     if (life_.has_finished) return;
     if (spec_.once) return act_once();
     while (!state_.stopping) {
