@@ -1,6 +1,7 @@
 #include "harness/systems/kafka/cluster/metadata_comparison.h"
 
 #include "broker/client/admin/admin.h"
+#include "broker/client/admin/admin_error.h"
 #include "broker/protocol/messages/api_versions.h"
 #include "broker/protocol/messages/describe_configs.h"
 #include "checkers/invariants/observed/metadata_agreement.h"
@@ -23,7 +24,7 @@ class MetadataReader {
         cluster_(env, state.cluster_config(std::string(metadata_reader_name), state.own_timeout()),
                  metadata_reader_name) {}
 
-  /// Returns nothing if a broker has not responded, and failure() then says why.
+  /// Returns nothing if a broker has not told everything, and failure() then says why.
   std::vector<ToldMetadata> read_round() {
     std::vector<ToldMetadata> round;
     for (const std::string& broker : broker_names(state_.scenario)) {
@@ -72,6 +73,9 @@ class MetadataReader {
 
     const auto response = TRY(call(told.node, request));
     for (const auto& resource : response.results) {
+      // The topic has been deleted since the broker listed it.
+      if (resource.error_code == protocol::ErrorCode::unknown_topic_or_partition) continue;
+      TRY(client::admin_outcome(resource, "DescribeConfigs of " + resource.resource_name));
       const auto topic = told.topics.lower_bound({resource.resource_name, ""});
       if (topic == told.topics.end() || topic->first.first != resource.resource_name) continue;
       for (const auto& setting : resource.configs) {
