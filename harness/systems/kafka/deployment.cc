@@ -114,10 +114,12 @@ bool KafkaDeployment::check_episode() {
   const Time overdue = after(healed, bound / 2);
   bool is_overdue = false;
   bool has_converged = false;
+  SteadyTopics steady;
   RecentWork work(state_->recorder.history(), healed);
   const auto has_recovered = [&] {
     if (state_->now() >= overdue && !std::exchange(is_overdue, true))
       state_->groups.forget_errors();
+    if (is_overdue) narrow_to_subscriptions(steady, *clients_);
     const bool is_converged = state_->view->not_converged().empty();
     has_converged = has_converged || (is_converged && is_overdue);
     work.update();
@@ -131,7 +133,7 @@ bool KafkaDeployment::check_episode() {
   // A client that was only idle is no finding: a group may have nothing left to read.
   if (run_.result.episodes == 0) return false;
   stall_ = has_converged ? work.refused_writes(overdue) : state_->view->not_converged();
-  if (stall_.empty()) stall_ = stalled_group(*state_, work, overdue);
+  if (stall_.empty()) stall_ = stalled_group(*state_, work, steady, overdue);
   return false;
 }
 
@@ -151,7 +153,20 @@ void KafkaDeployment::stop_workload() {
 void KafkaDeployment::settle() {
   if (servers_->await_ready()) return catch_up();
   is_cut_short_ = true;
-  clients_->finish(deadline_of_end(run_.scenario.liveness_bound));
+  finish_clients(run_.scenario.liveness_bound);
+}
+
+std::optional<Time> KafkaDeployment::finish_clients(Duration bound) {
+  const std::optional<Time> next = clients_->finish(deadline_of_end(bound));
+  if (clients_->have_finished() || !has_episodes(run_.scenario) || !has_broken()) return next;
+  // The final reads begin with a write to each partition.
+  if (state_->view->not_converged().variant == "leaderless") return std::nullopt;
+
+  // A client that is still busy after the shortened wait must not hide a loss from the final reads.
+  for (const auto& workload : clients_->workloads()) {
+    if (!workload->outlasts_final_reads()) workload->finish(deadline_of_end(bound));
+  }
+  return std::nullopt;
 }
 
 // Servers that are programs are expensive to wait for. So after an episode that has broken the run,
@@ -166,8 +181,7 @@ Time KafkaDeployment::deadline_of_end(Duration bound) {
 }
 
 void KafkaDeployment::catch_up() {
-  const std::optional<Time> deadline =
-      clients_->finish(deadline_of_end(catch_up_bound(run_.scenario)));
+  const std::optional<Time> deadline = finish_clients(catch_up_bound(run_.scenario));
   has_caught_up_ =
       deadline &&
       run_.wait_until([this] { return (not_converged_ = state_->view->not_converged()).empty(); },

@@ -76,6 +76,8 @@ class KafkaDeployment : public Deployment, private StepPerformer {
   /// Passes the step to the workload that owns its kind.
   void begin(const StepKind& kind, const Spec& arguments, End end) override;
   Time deadline_of_end(Duration bound);
+  /// Runs the world, and returns as ScenarioClients::finish() does.
+  std::optional<Time> finish_clients(Duration bound);
 
   const std::unique_ptr<RunState> state_;
   Servers* servers_ = nullptr;

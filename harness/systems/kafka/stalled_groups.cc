@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/systems/kafka/spec/like.h"
+#include "harness/systems/kafka/workloads/groups.h"
 
 namespace faultline::harness {
 namespace {
@@ -18,7 +19,16 @@ bool is_prompt(const Scenario& scenario, const Members& members, Duration timeou
 
 }  // namespace
 
-LivenessFailure stalled_group(RunState& state, const RecentWork& work, Time overdue) {
+void narrow_to_subscriptions(SteadyTopics& steady, const ScenarioClients& clients) {
+  for (const Members* group : groups_of(clients.state().scenario)) {
+    const std::vector<std::string> now = subscribed_topics(clients, *group);
+    std::erase_if(steady.try_emplace(group->name, now).first->second,
+                  [&](const std::string& topic) { return std::ranges::count(now, topic) == 0; });
+  }
+}
+
+LivenessFailure stalled_group(RunState& state, const RecentWork& work, const SteadyTopics& steady,
+                              Time overdue) {
   const Scenario& scenario = state.scenario;
   std::vector<const Members*> prompt;
   for (const Group& group : state.spec.groups) {
@@ -37,7 +47,10 @@ LivenessFailure stalled_group(RunState& state, const RecentWork& work, Time over
   for (const Members* group : prompt) {
     const std::string error = state.groups.last_error(group->name);
     if (error.empty() || work.has_committed(group->name)) continue;
-    for (const TopicPartition& partition : state.partitions_of(topics_read_by(scenario, *group))) {
+    // For partitions_of(), no topics would mean all.
+    const auto topics = steady.find(group->name);
+    if (topics == steady.end() || topics->second.empty()) continue;
+    for (const TopicPartition& partition : state.partitions_of(topics->second)) {
       if (work.has_written_to(state.history_partition(partition), overdue))
         return {std::string(group_behind),
                 "group " + group->name + " had committed nothing, although " +

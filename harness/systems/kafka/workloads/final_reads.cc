@@ -1,5 +1,6 @@
 // The workload of the final reads. When all clients have ended, it writes to every partition, to
-// prove that the healed cluster makes progress, and then reads all records.
+// prove that the healed cluster makes progress, and then reads all records. In a run of episodes
+// that has failed, it also does so beside clients that are still busy.
 #include <algorithm>
 #include <cstdint>
 #include <functional>
@@ -31,12 +32,12 @@ namespace {
 class CheckingReader final : public FinalReader {
  public:
   CheckingReader(Env& env, RunState& state, const std::string& client, std::uint32_t number,
-                 FinalReads& reads)
+                 FinalReads& reads, bool is_last)
       : FinalReader(env, state, client, number,
                     state.observed_config("final-reader", state.own_timeout()), reads.last_error),
         state_(state),
         reads_(reads),
-        is_last_(state.stopping),
+        is_last_(is_last),
         admin_(env, state.cluster_config("final-reader", state.own_timeout()), "final"),
         final_checks_(env, state) {}
 
@@ -153,7 +154,7 @@ class CheckingReader final : public FinalReader {
   // These members never change.
   RunState& state_;
   FinalReads& reads_;
-  // False for the reader of the surviving majority, also if it is still busy when the clients stop.
+  // False if other clients were active when it began, as for the reader of the surviving majority.
   const bool is_last_;
   // These members change, and exist only in memory.
   client::Admin admin_;
@@ -183,13 +184,15 @@ class FinalReadsWorkload final : public Workload {
   explicit FinalReadsWorkload(ScenarioClients& clients)
       : Workload(clients),
         node_(state_.run.add_node("final-reader", [this, number = clients.new_sender()](Env& env) {
-          run_final_reads(env, state_, "final-reader", number, state_.partitions_of({}), reads_);
+          CheckingReader(env, state_, "final-reader", number, reads_, clients_.have_finished())
+              .run(state_.partitions_of({}));
         })) {}
 
   std::optional<Time> finish(Time deadline) override {
     state_.run.events.add_phase(
-        "phase.prove",
-        "the clients have finished: each partition must take a write and be read to its end");
+        "phase.prove", std::string(clients_.have_finished() ? "the clients have finished"
+                                                            : "some clients are still busy") +
+                           ": each partition must take a write and be read to its end");
     has_begun_ = true;
     state_.world.restart(node_, Duration{});
     if (!await_final_reads(state_.run, reads_, deadline)) return std::nullopt;
@@ -197,15 +200,16 @@ class FinalReadsWorkload final : public Workload {
   }
 
   void complete_history(checkers::Guarantees& guarantees) override {
-    if (reads_.done) return;
+    if (reads_.done && clients_.have_finished()) return;
     excuse_unread_partitions(*guarantees.log);
     if (!state_.run.is_beyond_fault_model())
-      guarantees.incomplete =
-          "the final reads did not finish, so it is unknown whether records are lost";
+      guarantees.incomplete = std::string(reads_.done ? "clients were busy during the final reads"
+                                                      : "the final reads did not finish") +
+                              ", so it is unknown whether records are lost";
   }
 
   LivenessFailure missing_progress() const override {
-    if (!has_begun_ || reads_.done) return {};
+    if (!has_begun_ || reads_.done || !clients_.have_finished()) return {};
     return {"final-reads", std::to_string(reads_.written) + " partitions had taken a write and " +
                                std::to_string(reads_.read) +
                                " were read to their end; the last error was: " +
@@ -243,7 +247,7 @@ std::unique_ptr<Workload> make_final_reads_workload(ScenarioClients& clients) {
 
 void run_final_reads(Env& env, RunState& state, const std::string& client, std::uint32_t number,
                      const std::vector<TopicPartition>& partitions, FinalReads& reads) {
-  CheckingReader(env, state, client, number, reads).run(partitions);
+  CheckingReader(env, state, client, number, reads, state.stopping).run(partitions);
 }
 
 bool await_final_reads(Run& run, const FinalReads& reads, Time deadline) {

@@ -1,5 +1,7 @@
 // The workload of the [[group]] and [[pipeline]] tables. They are one workload, because a pipeline
 // is a group that commits in transactions, and both catch up by one ledger (group_ledger.h).
+#include "harness/systems/kafka/workloads/groups.h"
+
 #include <algorithm>
 #include <cstdint>
 #include <map>
@@ -117,6 +119,11 @@ class GroupsWorkload final : public Workload {
         {transactions_minimum, total(&MemberLife::transactions), checks.min_transactions}};
   }
 
+  const GroupRoster* roster_of(const Members& table) const {
+    const auto life = lives_.find(ScenarioClients::node_name(table.name, 0));
+    return life == lives_.end() ? nullptr : life->second.roster;
+  }
+
  private:
   // The group must commit all records that have been acknowledged so far.
   void demand_progress(const Members& group) {
@@ -166,6 +173,21 @@ class GroupsWorkload final : public Workload {
 };
 
 }  // namespace
+
+std::vector<std::string> subscribed_topics(const ScenarioClients& clients, const Members& table) {
+  std::vector<std::string> topics = topics_read_by(clients.state().scenario, table);
+  for (const auto& workload : clients.workloads()) {
+    const auto* const groups = dynamic_cast<const GroupsWorkload*>(workload.get());
+    const GroupRoster* const roster = groups == nullptr ? nullptr : groups->roster_of(table);
+    if (roster == nullptr) continue;
+    std::erase_if(topics, [&](const std::string& topic) {
+      return std::ranges::none_of(roster->seats, [&](const auto& seat) {
+        return std::ranges::count(seat.second.topics, topic) > 0;
+      });
+    });
+  }
+  return topics;
+}
 
 std::unique_ptr<Workload> make_groups_workload(ScenarioClients& clients) {
   return std::make_unique<GroupsWorkload>(clients);
