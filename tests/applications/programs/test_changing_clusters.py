@@ -7,6 +7,7 @@ import pathlib
 import re
 import shutil
 import subprocess
+import tomllib
 
 import pytest
 
@@ -118,6 +119,39 @@ def test_a_roll_begins_in_the_first_episode_and_hits_each_server_once():
     assert len(orders) == 2
 
 
+KILLS = (
+    EPISODES
+    + """
+chaos.roll = { kind = "kill", node = "each server", restart_after = "10ms", every = "1s" }
+"""
+)
+LONG_PAUSE = 'fault = [{ turn = 1, at = "0s", kind = "pause", for = "1s" }]'
+
+
+def test_a_swarm_keeps_the_roll():
+    file = saved('swarm = ["chaos"]' + KILLS + 'chaos.pause.for = "10ms"' + cluster(3))
+    for seed in (1, 2, 3):
+        run(0, file, "--seed", seed, f"--out={seed}")
+        assert events_in(str(seed)).count(": was killed") == 3
+
+
+def hunt_roll(text, *options, status=0):
+    file = saved(text + cluster(3))
+    return faultline("hunt", "--focus", file, "--jobs=1", "--seed=1", *options, status=status)
+
+
+def test_an_unfinished_roll_is_reported():
+    text = KILLS.replace('every = "1s"', 'every = "1h"')
+    assert "chaos.roll was not finished: it hit 1 of 3 servers" in text_of(1, text + cluster(3))
+    assert "before their roll had hit each server" in hunt_roll(text, "--runs=1").text
+
+
+def test_a_roll_that_hit_no_server_has_tested_nothing():
+    text = KILLS.replace('"6s"', '"1s"') + LONG_PAUSE
+    assert "chaos.roll hit no server" in text_of(1, text + cluster(3))
+    assert "no run proved anything" in hunt_roll(text, "--runs=1", status=1).text
+
+
 @pytest.mark.parametrize(
     "head",
     [
@@ -140,12 +174,30 @@ def test_an_admin_raises_a_feature_and_changes_settings():
     assert "raised share.version to level 2" in events_in("out")
 
 
+def test_odd_clients_deny_rights_one_at_a_time_and_delete_their_acls():
+    admin = 'admin = [{ name = "odd", count = 4, every = "1ms", actions = ["odd_requests"] }]'
+    settings = """
+config.group.initial.rebalance.delay.ms = 10
+config.authorizer.class.name = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+config.allow.everyone.if.no.acl.found = true
+"""
+    run(0, saved(CLIENTS.replace('"2s"', '"8s"') + admin + cluster() + settings), "--out=out")
+    in_force, rounds = set(), 0
+    (log,) = pathlib.Path("out").glob("*/logs/broker-0*")
+    for verb, changes in re.findall(r'acls_(created|deleted) .* changes="(.*)"', log.read_text()):
+        acls = {acl for acl in changes.split("; ") if "User:*" in acl}
+        rounds += verb == "created" and len(acls) > 1
+        in_force = in_force | acls if verb == "created" else in_force - acls
+        assert len(set(re.findall(r"odd-\d+", str(in_force)))) <= 1
+    assert rounds > 1 and not in_force
+
+
 # --- the metadata ---
 
 # Stands in front of a broker. If /tmp/wrong exists, it replaces bytes of the responses.
 MUTANT = """
 import os, socket, sys, threading
-right, wrong = (word.encode() for word in sys.argv[1:])
+right, wrong = (word.encode().decode("unicode_escape").encode() for word in sys.argv[1:])
 def copy(source, sink):
     try:
         while data := source.recv(1 << 20):
@@ -183,6 +235,13 @@ def with_mutant(right, wrong, switch):
 def test_a_broker_that_tells_other_metadata_at_the_end_is_named(right, wrong, difference):
     text = text_of(SAFETY, SETTING + with_mutant(right, wrong, ": > /tmp/wrong"))
     assert "metadata-differ" in text and difference in text
+
+
+def test_a_broker_that_refuses_to_tell_settings_does_not_agree():
+    # In DescribeConfigs: one result, its error code, no message, the type and the name.
+    right, wrong = (rf"'\2\0{code}\0\2\7orders'" for code in (r"\0", r"\35"))
+    text = text_of(LIVENESS, SETTING + with_mutant(right, wrong, ": > /tmp/wrong"))
+    assert "broker-2 did not tell its metadata: TOPIC_AUTHORIZATION_FAILED" in text
 
 
 def episodes_with_mutant(status, switch):
@@ -228,15 +287,40 @@ def test_a_run_whose_server_has_exited_does_not_wait_for_the_bound():
     assert "FATAL once" in ends_before(1, EPISODES + STOP + broker)
 
 
-def test_a_group_that_cannot_commit_after_an_episode_costs_the_bound_once():
-    # After the restart, the coordinator refuses the member's session timeout.
-    group = 'group = [{ name = "g", session_timeout = "2s" }]\n'
-    refuses = "more='--set group.min.session.timeout.ms=5000'"
+def refused_group(keys="", options=""):
+    """After the restart, the coordinator refuses the member's session timeout."""
+    group = f'group = [{{ name = "g", session_timeout = "2s"{keys} }}]\n'
+    refuses = f"more='--set group.min.session.timeout.ms=5000 {options}'"
     broker = after_restart(refuses).replace("/settings ", "/settings $more")
     rejoins = '{ turn = 1, at = "0s", kind = "kill", node = "g-0", restart_after = "500ms" }'
     head = EPISODES + STOP.replace("[", f"[{rejoins}, ") + 'checks.tolerate = ["server-error"]\n'
-    text = ends_before(2, head + group + broker)
-    assert "group g had committed nothing" in text
+    return head + group + broker
+
+
+def test_a_group_that_cannot_commit_after_an_episode_costs_the_bound_once():
+    assert "group g had committed nothing" in ends_before(2, refused_group())
+
+
+def with_quiet_topic(text):
+    text = text.replace('{ name = "orders" }', '{ name = "orders" }, { name = "quiet" }')
+    return text.replace('name = "writer"', 'name = "writer", topics = ["orders"]')
+
+
+@pytest.mark.parametrize("change, is_stalled", [("assignor", True), ("topics", False)])
+def test_only_records_of_topics_that_a_group_kept_can_show_its_stall(change, is_stalled):
+    # The member makes a change in about half of its attempts to join.
+    text = with_quiet_topic(refused_group(f', count = 1, changes = ["{change}"]'))
+    assert ("although orders-0 had new records" in ends_before(4, text)) == is_stalled
+
+
+def test_a_member_that_is_still_busy_hides_no_loss():
+    # Nobody reads the topic that loses its records, so only the final reads can tell.
+    loses = "--set log.retention.ms=1 --set log.retention.check.interval.ms=500"
+    text = with_quiet_topic(refused_group(', topics = ["orders"]', loses))
+    text = text.replace('name = "orders"', 'name = "orders", config = { "retention.ms" = -1 }')
+    once = '{ name = "once", topics = ["quiet"], every = "1ms", sends = 3 }, '
+    text = text_of(SAFETY, text.replace("producer = [", "producer = [" + once))
+    assert "lost-write" in text and "quiet-0" in text
 
 
 def test_a_cluster_that_recovers_late_but_within_the_bound_is_valid():
@@ -285,7 +369,8 @@ def test_the_hunt_of_an_upgrade_prepares_both_releases_and_has_a_valid_profile(m
     for variable in ("KAFKA_LIBS", "KAFKA_NEW_LIBS"):
         monkeypatch.setenv(variable, os.getcwd())
     for file in (profile, *pathlib.Path("examples/servers/kafka/profiles").iterdir()):
-        faultline("run", file, "--cluster", other, "--set", roll, "--check-only")
+        status = 0 if "episodes" in tomllib.loads(pathlib.Path(file).read_text()) else 2
+        faultline("run", file, "--cluster", other, "--set", roll, "--check-only", status=status)
 
 
 @pytest.mark.parametrize(
