@@ -138,8 +138,8 @@ enum class AdminAction : std::uint8_t {
   test_transaction,
   test_cleanup,
   test_topic,
-  play_script,   // Runs one test from the admin's `scripts`.
-  odd_requests,  // One round of legal requests with odd fields (odd/odd_client.h).
+  play_script,    // Runs one test from the admin's `scripts`.
+  odd_requests,   // One round of legal requests with odd fields (odd/odd_client.h).
   raise_feature,  // Raises one finalized feature, as far as the asked broker supports.
   /// Changes a setting of one of the admin's own topics, or states a default of all brokers anew.
   change_settings,
