@@ -13,7 +13,14 @@ from support.program import ANY_STATUS, faultline
 
 pytestmark = [pytest.mark.nightly, pytest.mark.needs("app", "supervisor", "java", "mvn")]
 
-WORKLOADS = "producing transacting classic-group consumer-group sharing administering".split()
+WORKLOADS = [
+    "producing",
+    "transacting",
+    "classic-group",
+    "consumer-group",
+    "sharing",
+    "administering",
+]
 # Bugs of release 4.4.0 that need no fault.
 LIBRARY_BUGS = (
     r"poll\(\) waits without spinning",
@@ -39,7 +46,9 @@ suspect = "library"
 
 def run(*words, **variables):
     environment = os.environ | {"PYTHONPATH": str(Path(__file__).parents[1])} | variables
-    return subprocess.run(words, capture_output=True, text=True, env=environment, timeout=600)
+    return subprocess.run(
+        words, check=False, capture_output=True, text=True, env=environment, timeout=600
+    )
 
 
 def install(*libraries):

@@ -59,6 +59,8 @@ def test_a_release_lists_all_workloads(library):
 )
 def test_the_command_refuses_bad_arguments(words, error, monkeypatch):
     monkeypatch.delenv("KAFKA_BOOTSTRAP_SERVERS", raising=False)
-    ran = subprocess.run([command(), *words], capture_output=True, text=True, timeout=60)
+    ran = subprocess.run(
+        [command(), *words], check=False, capture_output=True, text=True, timeout=60
+    )
     assert ran.returncode == 2
     assert error in ran.stderr

@@ -346,7 +346,7 @@ def stubbed(*command, status=0):
     saved('#!/bin/sh\necho "prepares $1"', "examples/servers/kafka/prepare.sh")
     variables = {"PATH": os.environ["PATH"], "FAULTLINE": "echo"}
     words = [f"examples/servers/{command[0]}", *command[1:]]
-    done = subprocess.run(words, capture_output=True, text=True, env=variables)
+    done = subprocess.run(words, check=False, capture_output=True, text=True, env=variables)
     assert done.returncode == status, done.stderr
     return done
 
