@@ -365,7 +365,7 @@ class OddRound {
 
   /// Errors: the request was not sent.
   ClientResult<Outcome> send(const Request& request, const Endpoint& server) {
-    const Outcome outcome = TRY(send_once(request, server));
+    Outcome outcome = TRY(send_once(request, server));
     if (!outcome.failure || outcome.response) return outcome;
     // The cause may be older than the request: a broker may close the connection after its last
     // response, or at the end of an orderly stop. So a new connection decides.
