@@ -31,6 +31,16 @@ def test_the_rule_has_to_be_in_the_verdict(folder):
     assert not shows(BUG, report(folder, "", LATE, rule="duplicate"))
 
 
+def test_a_flood_counts_only_for_the_ticket_of_its_workload(folder):
+    lists = tomllib.loads((ROOT / "tests/bench/releases/bugs.toml").read_text())
+    (folder / "report.txt").write_text(
+        "scenario  library-java-transacting\nseed      7\nverdict   request-flood\n"
+        "it sent 300 FindCoordinator\n    requests that did no work\n"
+    )
+    bugs = {name: bug for name, bug in lists["newest"].items() if "lacks" not in bug}
+    assert [name for name, bug in bugs.items() if shows(bug, folder)] == ["KAFKA-21775"]
+
+
 def test_an_empty_snapshot_is_evidence_of_its_own_ticket_only(folder):
     lists = tomllib.loads((ROOT / "tests/bench/releases/bugs.toml").read_text())
     bugs = {name: bug for one in lists.values() for name, bug in one.items() if "lacks" not in bug}

@@ -134,8 +134,8 @@ class Bench:
         release = Target.of(bug)
         hunt = self.remembered(str(release), lambda: self.hunt(release, of_release))
         episodes = sum(int(run["episodes"] or 0) for run in hunt["runs"])
-        work = f"{episodes} episodes" if episodes else f"{len(hunt['runs'])} runs"
-        result = f"not found in {hunt['minutes']:.0f} minutes and {work}"
+        work = f" and {episodes} episodes" if episodes else ""
+        result = f"not found in {hunt['minutes']:.0f} minutes{work}"
         for index, run in enumerate(hunt["runs"]):
             reports = self.reports_of(release, run["seed"])
             if not (report := next((one for one in reports if shows(bug, one)), None)):

@@ -30,6 +30,7 @@ def shows(bug, report):
     return bool(
         re.search(rf"^verdict .*({bug.get('rule', '')})", verdict, re.MULTILINE)
         and re.search(bug.get("line", ""), everything)
+        and ("profile" not in bug or re.search(bug["profile"], run_of(report)["profile"]))
         and ("late" not in bug or f"'{bug['late']}' late" in last_episode(report)[1])
     )
 
