@@ -95,7 +95,7 @@ def test_a_failed_assertion_is_shrunk_reported_once_and_replayed(folder):
     replayed = faultline("run", path_after("Scenario", output), "--no-shrink", status=1)
     assert "the model allows no offset 2" in replayed.text
     # No experiment leaves out a step of a model.
-    assert "needs all" not in faultline("why", path_after("Scenario", output), status=1).text
+    assert "needs all" not in faultline("why", path_after("Scenario", output)).text
 
     # Hypothesis's database has the example, so nothing needs to be generated.
     test = folder / "test_it.py"
