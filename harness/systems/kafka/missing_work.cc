@@ -109,9 +109,9 @@ void report_minimums(const RunState& state, const Evidence& evidence) {
         run, checkers::say("{} partitions had to make progress with the majority, {} are required",
                            demanded, liveness.min_demanded));
 
-  for (const auto& [what, times, required] : all_minimums(state.spec.checks, evidence)) {
-    if (std::cmp_less(times, required))
-      report_vacuous(run, checkers::say("{} {} times, {} are required", what, times, required));
+  for (const auto& [what, times, least] : all_minimums(state.spec.checks, evidence)) {
+    if (std::cmp_less(times, least))
+      report_vacuous(run, checkers::say("{} {} times, {} are least", what, times, least));
   }
 }
 
