@@ -100,11 +100,6 @@ LIBRARIES = {
         franz_go, pinned(SOURCES / "franz-go/go.mod", f"{FRANZ_GO} v"), ("franz-go",)
     ),
 }
-PRESENT = [
-    name
-    for name, library in LIBRARIES.items()
-    if all((SOURCES / folder).is_dir() for folder in library.inputs)
-]
 
 
 def install(name, release):
@@ -130,9 +125,9 @@ def install(name, release):
 
 def library_and_release(argument):
     name, at, release = argument.partition("@")
-    if name not in PRESENT:
+    if name not in LIBRARIES:
         raise argparse.ArgumentTypeError(
-            f"there is no library {name!r}: choose from {', '.join(PRESENT)}"
+            f"there is no library {name!r}: choose from {', '.join(LIBRARIES)}"
         )
     default = LIBRARIES[name].release
     if at and not re.fullmatch(r"v?[0-9]+\.[0-9]+\.[0-9]+[-.0-9A-Za-z]*", release):
@@ -149,7 +144,7 @@ def main():
         nargs="*",
         type=library_and_release,
         metavar="LIBRARY[@RELEASE]",
-        help=f"of {', '.join(PRESENT)}. The default is each that this machine can build",
+        help=f"of {', '.join(LIBRARIES)}. The default is each that this machine can build",
     )
     named = sorted(set(parser.parse_args().libraries))
     if len(dict(named)) < len(named):
@@ -159,7 +154,7 @@ def main():
     HOME.mkdir(parents=True, exist_ok=True)
     with open(HOME / "lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        for name, release in named or [(name, LIBRARIES[name].release) for name in PRESENT]:
+        for name, release in named or [(name, LIBRARIES[name].release) for name in LIBRARIES]:
             try:
                 command = install(name, release)
             except (OSError, subprocess.CalledProcessError, NoJava) as failure:
