@@ -111,7 +111,7 @@ void report_minimums(const RunState& state, const Evidence& evidence) {
 
   for (const auto& [what, times, least] : all_minimums(state.spec.checks, evidence)) {
     if (std::cmp_less(times, least))
-      report_vacuous(run, checkers::say("{} {} times, {} are least", what, times, least));
+      report_vacuous(run, checkers::say("{} {} times, {} are required", what, times, least));
   }
 }
 
