@@ -19,7 +19,6 @@
 #include "broker/protocol/messages/fetch.h"
 #include "harness/programs/passed_environment.h"
 #include "harness/systems/broker/cluster/cluster_plan.h"
-#include "harness/systems/kafka/scripts/messages.h"
 
 namespace faultline::harness {
 namespace {
@@ -123,25 +122,6 @@ Duration longest_wait(ApiKey api, const WireLog::Message& request) {
   if (api == ApiKey::fetch) return message_as<protocol::FetchRequest>(request).max_wait_ms * 1ms;
   if (api != ApiKey::share_fetch) return {};
   return message_as<protocol::ShareFetchRequest>(request).max_wait_ms * 1ms;
-}
-
-/// With these errors the protocol asks for a new join at once, and not for a back-off.
-bool asks_for_new_join(ApiKey api, protocol::ErrorCode error) {
-  using enum protocol::ErrorCode;
-  return (api == ApiKey::join_group || api == ApiKey::sync_group) &&
-         (error == rebalance_in_progress || error == member_id_required ||
-          error == unknown_member_id || error == illegal_generation);
-}
-
-/// Returns whether `frame` is a readable response without any error.
-bool is_flawless_response(const Slice& frame, ApiKey api, protocol::Version version) {
-  const protocol::ApiInfo* info = protocol::find_api(api);
-  if (info == nullptr || !info->has(version)) return false;
-  codec::Reader reader(frame.from(frame_length_bytes));
-  if (!protocol::decode_response_header(reader, api, version)) return false;
-  const protocol::AnyMessage& kind = protocol::response_of(api);
-  const Result<WireLog::Message> response = kind.decode(reader, version);
-  return response && value_of(kind, *response, version).find("errors")->items.empty();
 }
 
 /// A refused request must not reach the broker. The proxy sends this substitute instead, so that
@@ -254,7 +234,6 @@ class RequestProxy::Connection final : public InterceptedStream {
     Duration refusal_latency{};
     Duration wait_taken_over{};  // The proxy waits for this time in place of the broker.
     RequestContext context{};
-    SentRequest* listed = nullptr;
 
     Exchange& exchange() { return kept != nullptr ? *kept : own; }
   };
@@ -315,21 +294,11 @@ class RequestProxy::Connection final : public InterceptedStream {
     return Asked{*header, *std::move(request), std::move(exchange)};
   }
 
-  /// Returns nullptr if no list is kept.
-  SentRequest* list_request(const protocol::RequestHeader& header) {
-    if (proxy_.sent_ == nullptr) return nullptr;
-    return &proxy_.sent_->emplace_back(SentRequest{
-        interceptor().start, std::string(header.client_id.value_or("")), header.api_key, now()});
-  }
-
   Result<> pass_other_request(const Slice& frame) {
     const RequestKind& kind = request_kinds::other_request;
     codec::Reader reader(frame.from(frame_length_bytes));
     const Result<protocol::RequestHeader> header = protocol::decode_request_header(reader);
-    SentRequest* const listed = header ? list_request(*header) : nullptr;
-    // ApiVersions is a lookup, and many of them show a storm of connections.
-    if (listed != nullptr && listed->api != ApiKey::api_versions)
-      listed_others_[header->correlation_id] = {listed, header->api_version};
+    if (header) lister_.add(interceptor().start, *header, now(), true);
     const std::string shape(header ? to_string(header->api_key) : "request");
     const RequestContext context =
         interceptor().context_of(kind, "", interceptor().add_row(shape, {&kind}));
@@ -349,8 +318,7 @@ class RequestProxy::Connection final : public InterceptedStream {
       set_awaits_response(true);
     }
     if (!asked) return pass_other_request(frame);
-    asked->listed = list_request(asked->header);
-    if (asked->listed != nullptr) asked->listed->has_worked = asked->own.acks == 0;
+    lister_.add(interceptor().start, asked->header, now(), asked->own.acks != 0);
 
     if (wire_.records_sent > output_records_max) {
       seen_.problems().failure = too_much_output();
@@ -461,10 +429,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     const auto correlation_id = load_be<std::int32_t>(frame.data() + frame_length_bytes);
     if (const auto other = others_.extract(correlation_id)) {
       if (TRY(interceptor().loses_other_response(broker_, other.mapped()))) TRY(break_connection());
-    }
-    if (const auto other = listed_others_.extract(correlation_id)) {
-      const auto [listed, version] = other.mapped();
-      listed->has_worked = is_flawless_response(frame, listed->api, version);
+      lister_.add_response(correlation_id, frame.from(frame_length_bytes));
     }
     if (asked_for_versions_ && asked_for_versions_->correlation_id == correlation_id)
       return with_versions_of_kafka_3(frame, *std::exchange(asked_for_versions_, std::nullopt));
@@ -505,9 +470,7 @@ class RequestProxy::Connection final : public InterceptedStream {
     const bool is_lookup = api == ApiKey::metadata || api == ApiKey::find_coordinator;
     const protocol::ErrorCode error = first_error(api, response);
     const bool is_idle = is_lookup || error != protocol::ErrorCode::none;
-    if (asked.listed != nullptr)
-      asked.listed->has_worked =
-          !is_idle || (only_fetches && !is_empty_fetch) || asks_for_new_join(api, error);
+    lister_.add_outcome(correlation_id, error, only_fetches && !is_empty_fetch);
     if (asked_.empty() && is_idle) TRY(interceptor().slow_down_retry());
 
     wire_.read_delivery(asked.exchange(), response, now());
@@ -587,7 +550,7 @@ class RequestProxy::Connection final : public InterceptedStream {
   Slice incoming_;                      // The part of a response that the program has not read yet.
   std::map<std::int32_t, Asked> asked_;            // The pending requests, keyed by correlation id.
   std::map<std::int32_t, RequestContext> others_;  // Likewise, those without probes of their own.
-  std::map<std::int32_t, std::pair<SentRequest*, protocol::Version>> listed_others_;
+  RequestLister lister_{proxy_.sent_};
   std::optional<protocol::RequestHeader> asked_for_versions_;
   std::size_t in_flight_ = 0;  // The requests of any kind to which the broker has not responded.
   std::deque<Time> due_;  // For each response that the program awaits, the end of longest_wait().

@@ -10,6 +10,7 @@
 
 #include "app/io/message_broker.h"
 #include "app/servers/kafka/responses.h"
+#include "app/servers/kafka/sent_requests.h"
 #include "harness/run/run.h"
 
 namespace faultline::harness {
@@ -19,15 +20,6 @@ struct LastingFault {
   const FaultSpec* fault = nullptr;
   Time until{};
   std::optional<UnavailablePartition> unavailable{};  // Unset if the fault is a throttle.
-};
-
-/// A request of any kind. See checkers::library::Request.
-struct SentRequest {
-  std::size_t start = 0;  // An index into ProcessTrace::starts.
-  std::string client_id;
-  protocol::ApiKey api{};
-  Time sent{};
-  bool has_worked = false;
 };
 
 class RequestProxy final : public BrokerProxy {
