@@ -232,6 +232,16 @@ def test_a_hunt_leaves_out_what_kafka_3_does_not_have():
     assert "Kafka 3 has no share groups" in told
 
 
+@pytest.mark.parametrize(
+    "profile", sorted(ROOT.glob("examples/servers/kafka/profiles/*")), ids=lambda path: path.stem
+)
+def test_each_profile_for_apache_kafka_fits_release_3_unless_it_has_share_groups(profile):
+    kafka = (profile.parent.parent / "cluster.toml").read_text().replace("kafka-4", "kafka-3")
+    words = "run", profile, "--cluster", saved(kafka), "--check-only"
+    status = 2 if "[[share_group]]" in profile.read_text() else 0
+    faultline(*words, status=status, variables={"KAFKA_LIBS": "/usr"})
+
+
 def without_share_groups():
     # UpdateFeatures, version 0: share.version goes down to level 0.
     request = struct.pack(

@@ -181,7 +181,13 @@ class ClusterFit {
       members.regex = plain.regex;
       members.assignor = plain.assignor;
     };
-    std::ranges::for_each(spec_.groups, keep_classic);
+    for (Group& group : spec_.groups) {
+      keep_classic(group);
+      // Without patterns, a member changes its topics by their names.
+      if (std::erase(group.changes, SubscriptionChange::pattern) > 0 &&
+          !std::ranges::contains(group.changes, SubscriptionChange::topics))
+        group.changes.push_back(SubscriptionChange::topics);
+    }
     for (Pipeline& pipeline : spec_.pipelines) {
       keep_classic(pipeline);
       if (std::erase(pipeline.versions, 2) > 0) leave_out("transactions of version 2");
