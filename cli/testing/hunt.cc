@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "base/names/printable.h"
 #include "base/shell_quote.h"
 #include "cli/common/conclude.h"
 #include "cli/common/interruption.h"
@@ -23,6 +24,7 @@
 #include "harness/hunt/profiles.h"
 #include "harness/report/replay.h"
 #include "harness/scenario/rule_names.h"
+#include "harness/scenario/sampling.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/scenario/text_values.h"
 #include "reports/conclusion.h"
@@ -399,8 +401,11 @@ Result<std::optional<harness::Scenario>> cluster_for_repetition(const HuntOption
   return std::optional(std::move(cluster));
 }
 
-harness::Repetition repetition_before_report(const HuntOptions& options) {
-  if (!options.cluster.empty()) return harness::Repetition::seen_on(options.cluster);
+harness::Repetition repetition_before_report(const HuntOptions& options,
+                                             const harness::Attempt& failure) {
+  if (!options.cluster.empty())
+    return harness::Repetition::seen_on(options.cluster,
+                                        sample(failure.scenario, failure.seed).scenario.faults);
   if (options.repeat_on.empty()) return harness::Repetition::not_tried("--repeat-on is not given");
   return harness::Repetition::not_tried(options.no_reports ? "--no-reports is given"
                                                            : "its shrinking did not end");
@@ -460,11 +465,12 @@ Result<> hunt_with_progress(const HuntOptions& options, harness::Options plan,
   };
 
   plan.on_cause = [&](harness::Cause& cause, const harness::Attempt& failure) -> Result<> {
-    progress.say(fmt::format("found {} after {} and {:.1f} s", cause.rule,
-                             runs_text(cause.first_run), cause.first_seconds));
+    progress.say(fmt::format("found {} after {} and {:.1f} s{}", cause.rule,
+                             runs_text(cause.first_run), cause.first_seconds,
+                             cause.variant.empty() ? "" : ": " + printable(cause.variant)));
     save_at = 0;
     const bool is_of_library = checkers::blames_library(cause.rule);
-    if (is_of_library) cause.repetition = repetition_before_report(options);
+    if (is_of_library) cause.repetition = repetition_before_report(options, failure);
     latest.add(cause);
     if (options.no_reports) return {};
     if ((has_episodes(failure.scenario) || is_of_library) && options.shrink_runs > 0)

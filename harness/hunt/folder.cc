@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 
@@ -49,10 +50,10 @@ Result<> copy_folder(const fs::path& from, const fs::path& to, bool is_by_conten
 /// shrinking, the report and each replay follow it (docs/guides/testing/libraries.md).
 Scenario targeted_at(const Cause& cause, const Scenario& scenario) {
   if (!checkers::blames_library(cause.rule)) return scenario;
-  const std::string setting =
-      fmt::format("program[0].parameters.finding={:?}", cause.rule + ": " + cause.variant);
+  const std::array settings{fmt::format("program[0].parameters.rule={:?}", cause.rule),
+                            fmt::format("program[0].parameters.variant={:?}", cause.variant)};
   ReadScenario read = read_scenario(*scenario.system, write_scenario(scenario), scenario.name,
-                                    {&setting, 1}, nullptr, IdleRuleNames::accepted);
+                                    settings, nullptr, IdleRuleNames::accepted);
   if (!read.problems.empty()) return scenario;
   return std::move(read.scenario);
 }

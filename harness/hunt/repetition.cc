@@ -59,7 +59,7 @@ RepeatedFinding repeat_on(const Scenario& cluster, const Cause& cause, const Att
                  {.on_outcome = take, .on_tick = [] {}, .enough = [&] { return seed || stop(); }});
 
   const Attempt run{scenario, seed.value_or(failure.seed)};
-  if (seed) return {Repetition::seen_on(cluster.name), run};
+  if (seed) return {Repetition::seen_on(cluster.name, scenario.faults), run};
 
   // The finding may need each fault that had an effect in its own run.
   std::vector<std::size_t> needless;

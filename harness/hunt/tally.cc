@@ -47,6 +47,11 @@ static void list_fields(const JsonFields& field, Tally& it) {
 
 namespace {
 
+bool forges_response(FaultKind kind) {
+  return gives_error(kind) || kind == FaultKind::throttle || kind == FaultKind::no_leader ||
+         kind == FaultKind::missing_topic || kind == FaultKind::missing_partition;
+}
+
 bool shows(const Cause& cause, const std::string& symptom) {
   return cause.all_symptoms.contains(symptom) || std::ranges::count(cause.symptoms, symptom) > 0;
 }
@@ -97,10 +102,18 @@ bool gets_report(std::string_view rule) {
   return rule != endless_run && !checkers::is_self_contained(rule);
 }
 
-Repetition Repetition::seen_on(const std::string& cluster) {
-  return {
-      "repeated",
-      fmt::format("Repeated on the real brokers of {}, so the library is the suspect.", cluster)};
+Repetition Repetition::seen_on(const std::string& cluster, std::span<const FaultSpec> faults) {
+  std::set<std::string> forged;
+  for (const FaultSpec& fault : faults) {
+    if (!forges_response(fault.kind)) continue;
+    forged.insert(fault.error.empty() ? std::string(info_of(fault.kind).name) : fault.error);
+  }
+  std::string sentence =
+      fmt::format("Repeated on the real brokers of {}, so the library is the suspect", cluster);
+  if (!forged.empty())
+    sentence += fmt::format(" if they can send what Faultline has forged there too ({})",
+                            listed({forged.begin(), forged.end()}));
+  return {"repeated", sentence + "."};
 }
 
 Repetition Repetition::absent_on(const std::string& cluster, const std::string& runs) {

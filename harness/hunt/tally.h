@@ -6,12 +6,14 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/result.h"
 #include "checkers/impact.h"
+#include "harness/scenario/scenario.h"
 #include "reports/conclusion.h"
 #include "reports/html/overview.h"
 #include "reports/statistics.h"
@@ -31,7 +33,8 @@ struct Repetition {
   std::string outcome;  // "repeated", "only-simulated" or "not-tried"
   std::string sentence;
 
-  static Repetition seen_on(const std::string& cluster);
+  /// `faults` are those of the run, and may have forged what the brokers said.
+  static Repetition seen_on(const std::string& cluster, std::span<const FaultSpec> faults);
   static Repetition absent_on(const std::string& cluster, const std::string& runs);
   static Repetition not_tried(const std::string& why);
 };

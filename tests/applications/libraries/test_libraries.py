@@ -21,6 +21,7 @@ RESET = '{ at = "2s", kind = "reset", node = "app" }'
 HELD = (
     '{ at = "2s", kind = "hold_response", request = "FindCoordinator", node = "app", for = "5s" }'
 )
+LINGER = 'parameters = { rule = "call-overdue", variant = "linger" }'
 ERRORS = (
     '{ at = "2s", kind = "lasting_error", when = "before FindCoordinator", node = "actor", '
     'error = "retriable", for = "2s" }'
@@ -107,14 +108,12 @@ def test_a_kill_ends_the_excuse_of_a_pause():
 
 
 def test_progress_after_the_deadline_is_no_recovery_although_the_run_goes_on():
-    file = scenario(RESET, keys='parameters.finding = "call-overdue: linger"')
+    file = scenario(RESET, keys=LINGER)
     text = run(LIVENESS, file, mistakes="dozes lingers")
     assert "1 no-recovery" in text
 
 
-@pytest.mark.parametrize(
-    ("keys", "waits"), [("", False), ('parameters.finding = "call-overdue: linger"', True)]
-)
+@pytest.mark.parametrize(("keys", "waits"), [("", False), (LINGER, True)])
 def test_a_broken_run_ends_at_the_healing_unless_it_names_another_finding(keys, waits):
     text = run(1, scenario(RESET, keys=keys), mistakes="leaks lingers")
     assert "undeclared-error" in text
@@ -151,7 +150,7 @@ def test_a_run_without_a_readable_history_or_a_success_is_not_valid():
 def test_the_keys_of_an_application_are_refused():
     assert "prints its own history" in run(2, scenario(keys='reads = ["in"]'))
     assert "expected a number" in run(2, scenario(keys='parameters.seed = "x"'))
-    assert "and its variant" in run(2, scenario(keys='parameters.finding = "call-overdue"'))
+    assert "a rule for libraries" in run(2, scenario(keys='parameters.rule = "lost-write"'))
 
 
 # --- the hunt ---
@@ -246,7 +245,7 @@ def test_real_runs_that_miss_the_fault_do_not_blame_our_broker():
 @pytest.mark.parametrize(
     ("mistake", "outcome", "words"),
     [
-        ("leaks", "repeated", "so the library is the suspect"),
+        ("leaks", "repeated", "so the library is the suspect."),
         ("blames-simulator", "only-simulated", "broker is the suspect"),
     ],
 )
@@ -268,4 +267,14 @@ def test_a_hunt_on_a_real_cluster_also_names_the_variant_in_its_scenario():
     (cause,) = hunt(1, *options, "--json", mistakes="leaks").json["causes"]
     saved = tomllib.loads(pathlib.Path("hunt", cause["folder"], "scenario.toml").read_text())
     (program,) = (one for one in saved["program"] if one.get("suspect") == "library")
-    assert program["parameters"]["finding"] == cause["symptoms"][0]
+    assert [program["parameters"][key] for key in ("rule", "variant")] == [
+        cause["rule"],
+        cause["variant"],
+    ]
+
+
+@pytest.mark.parametrize("option", ["--cluster", "--repeat-on"])
+def test_a_repetition_names_the_errors_that_no_real_broker_has_sent(option):
+    options = "--focus", scenario(ERRORS), "--first", "--shrink-runs", 0, option, "real.toml"
+    (cause,) = hunt(1, *options, "--json", mistakes="floods").json["causes"]
+    assert "has forged there too (COORDINATOR_NOT_AVAILABLE)" in cause["repetition"]["sentence"]

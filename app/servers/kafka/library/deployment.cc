@@ -291,9 +291,11 @@ class LibraryDeployment final : public Deployment {
   /// Any finding is wanted, unless the scenario names one.
   bool is_wanted(const checkers::Finding& finding) const {
     const auto& parameters = programs_of(run_.scenario).front().parameters;
-    const auto named = parameters.find(finding_parameter);
-    return named == parameters.end() ||
-           named->second.text == finding.anomaly + ": " + finding.variant;
+    const auto allows = [&](const char* key, const std::string& text) {
+      const auto named = parameters.find(key);
+      return named == parameters.end() || named->second.text == text;
+    };
+    return allows(rule_parameter, finding.anomaly) && allows(variant_parameter, finding.variant);
   }
 
   bool has_found_enough() {

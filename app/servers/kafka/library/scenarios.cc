@@ -127,12 +127,10 @@ void check_library_tables(const Scenario& scenario, Problems& problems) {
   if (seed != program.parameters.end() && !integer_value<std::uint32_t>(seed->second.text))
     problems.add(path + ".parameters.seed", "expected a number from 0 to 4294967295");
 
-  const auto finding = program.parameters.find(finding_parameter);
-  if (finding == program.parameters.end()) return;
-  const std::string& text = finding->second.text;
-  if (!text.contains(": ") || !checkers::blames_library(text.substr(0, text.find(": "))))
-    problems.add(path + ".parameters.finding",
-                 "expected a rule for libraries and its variant, such as \"call-overdue: poll\"");
+  const auto rule = program.parameters.find(rule_parameter);
+  if (rule != program.parameters.end() && !checkers::blames_library(rule->second.text))
+    problems.add(path + ".parameters.rule",
+                 "expected a rule for libraries, such as \"call-overdue\"");
 }
 
 void sample_library_tables(SampledScenario& sampled) {

@@ -10,8 +10,9 @@
 
 namespace faultline::harness {
 
-/// This parameter names the finding that a run waits for and reports first, as "RULE: VARIANT".
-inline constexpr const char* finding_parameter = "finding";
+/// These parameters name the finding that a run waits for, and reports first.
+inline constexpr const char* rule_parameter = "rule";
+inline constexpr const char* variant_parameter = "variant";
 
 // Each function requires tests_library() of its scenario.
 void check_library_tables(const Scenario& scenario, Problems& problems);

@@ -83,8 +83,8 @@ class Workload {
   virtual void stop() {}
   /// A workload that goes on after the final reads starts and finishes after all others.
   virtual bool outlasts_final_reads() const { return false; }
-  /// May run the world, once the clients have ended. Returns: the deadline for what follows, or
-  /// nothing if it did not finish in time.
+  /// May run the world. The clients have ended, unless the run is broken and no longer waits for
+  /// them. Returns: the deadline for what follows, or nothing if it did not finish in time.
   virtual std::optional<Time> finish(Time deadline) { return deadline; }
 
   // --- the check ---
