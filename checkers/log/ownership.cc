@@ -32,33 +32,36 @@ bool is_ok_rebalance(const LogOperation& operation) {
   return operation.kind == OperationKind::rebalance && operation.outcome == Outcome::ok;
 }
 
-// The last successful commit of each process, by its group, generation and partition.
-using LastCommits =
-    std::map<std::tuple<std::uint32_t, std::int32_t, std::uint32_t, std::int32_t>, std::uint32_t>;
+// When the last successful commit under each rebalance began, by that rebalance, the commit's
+// generation and its partition. A member's epoch can change without a rebalance, so the number
+// alone does not tell in which life of the group a commit was made.
+using LastCommits = std::map<std::tuple<std::uint32_t, std::int32_t, std::uint32_t>, std::uint32_t>;
 
 LastCommits last_commits(const LogHistory& history) {
   LastCommits last;
-  for (const LogOperation& commit : history.operations) {
-    if (commit.kind != OperationKind::commit || commit.outcome != Outcome::ok) continue;
-    const OperationDetails& details = history.details_of(commit);
-    for (const LogRecord& record : history.records_of(commit))
-      last[{details.group, details.generation, record.partition.value(), commit.process}] =
-          commit.invoke_index;
+  std::map<std::pair<std::uint32_t, std::int32_t>, std::uint32_t> rebalances;  // By group, process.
+  for (std::uint32_t index = 0; index < history.operations.size(); ++index) {
+    const LogOperation& operation = history.operations[index];
+    if (is_ok_rebalance(operation))
+      rebalances[{history.details_of(operation).group, operation.process}] = index;
+    if (operation.kind != OperationKind::commit || operation.outcome != Outcome::ok) continue;
+    const OperationDetails& details = history.details_of(operation);
+    const auto rebalance = rebalances.find({details.group, operation.process});
+    if (rebalance == rebalances.end()) continue;
+    for (const LogRecord& record : history.records_of(operation))
+      last[{rebalance->second, details.generation, record.partition.value()}] =
+          operation.invoke_index;
   }
   return last;
 }
 
 // Returns whether the group accepted `first` as the owner after `other` had become one, and before
-// the process of `first` was given that number again. Both then belong to one life of the group.
+// the next rebalance of its process. Both then belong to one life of the group.
 bool is_confirmed(const LogHistory& history, const LastCommits& commits, const Claim& first,
-                  const Claim& other, std::span<const Claim> all) {
-  const auto is_renewal = [&](const Claim& claim) {
-    return claim.process == first.process && claim.operation > first.operation;
-  };
-  const auto last = commits.find({first.group, first.generation, first.partition, first.process});
+                  const Claim& other) {
+  const auto last = commits.find({first.operation, first.generation, first.partition});
   return last != commits.end() &&
-         last->second > history.operations[other.operation].completion_index &&
-         std::ranges::none_of(all, is_renewal);
+         last->second > history.operations[other.operation].completion_index;
 }
 
 }  // namespace
@@ -86,7 +89,7 @@ void find_split_ownership(const LogCheck& check) {
         first, claims.end(), [&](const Claim& claim) { return claim.what() != first->what(); });
     const auto other = std::find_if(first, end, [&](const Claim& claim) {
       return claim.process != first->process &&
-             (!may_restart || is_confirmed(history, commits, *first, claim, {first, end}));
+             (!may_restart || is_confirmed(history, commits, *first, claim));
     });
     if (other != end) {
       check.found.add(anomaly::split_ownership, [&] {

@@ -319,6 +319,8 @@ def commits(process, generation):
         (joins(0, 1) + commits(0, 1) + joins(1, 1) + commits(1, 1), "split-ownership", False),
         (joins(0, 1) + joins(1, 2) + commits(0, 1), "zombie-commit", True),
         (joins(0, 1) + joins(1, 1) + commits(0, 1), "split-ownership", True),
+        # In a third life, the first member's epoch reaches the same number without a rebalance.
+        (joins(0, 2) + joins(1, 2) + joins(0, 1) + commits(0, 2), "split-ownership", False),
         # A member that learns late of an old generation does not restart the group.
         (joins(0, 5)[:1] + joins(1, 6) + joins(0, 5)[1:] + commits(0, 5), "zombie-commit", True),
     ],
