@@ -35,6 +35,9 @@ constexpr std::size_t mature_corpus_size = 16;
 // A rough estimate of a run's events per simulated second.
 constexpr std::uint64_t events_per_second = 5'000;
 constexpr double events_per_real_second = 100'000;
+// Each new cause earns a timed profile this much more time. So one that finds many in a short run
+// goes on before the costly ones have their turn.
+constexpr double seconds_per_cause = 10;
 
 constexpr std::array mixture{Strategy::swarm,   Strategy::swarm,   Strategy::swarm,
                              Strategy::swarm,   Strategy::novelty, Strategy::novelty,
@@ -69,6 +72,7 @@ struct Profile {
   std::uint64_t refused = 0;
   std::string last_refusal{};
   bool is_given_up = false;
+  std::uint64_t causes = 0;  // Those that it was the first to show.
   std::uint64_t events = 0;
   RunCost cost{};
   const bool has_programs = topology_of(*scenario).has_server_programs;
@@ -94,8 +98,11 @@ struct Profile {
   /// The start of a program makes few events, so such a profile counts by its time.
   std::uint64_t work() const {
     if (is_timed && finished > 0) {
-      const double seconds = cost.set_up_seconds + cost.other_seconds;
-      return static_cast<std::uint64_t>(events_per_real_second * seconds) * planned / finished;
+      const double mean =
+          (cost.set_up_seconds + cost.other_seconds) / static_cast<double>(finished);
+      const double seconds =
+          mean * static_cast<double>(planned) - seconds_per_cause * static_cast<double>(causes);
+      return static_cast<std::uint64_t>(events_per_real_second * std::max(seconds, 0.0));
     }
     const std::uint64_t weight = scenario->system->hunting().event_cost(*scenario) *
                                  (scenario->system->hunting().promises_timing(*scenario) ? 4 : 1);
@@ -324,24 +331,26 @@ class Hunt {
     }
 
     // Mutations of a failing run would mostly find the same failure again.
-    if (!run.symptoms.empty()) return take_failure(strategy, attempt, run);
+    if (!run.symptoms.empty()) return take_failure(profile, strategy, attempt, run);
     if (!run.undecided.empty()) return {};
     return has_episodes(attempt.scenario) ? Result<>() : profile.corpus.offer(attempt, states);
   }
 
-  Result<> take_failure(Strategy strategy, const Attempt& attempt, const HuntOutcome& run) {
-    TRY(take_cause(strategy, attempt, run, {run.symptoms, run.rule, run.variant, run.sentence}));
+  Result<> take_failure(Profile& profile, Strategy strategy, const Attempt& attempt,
+                        const HuntOutcome& run) {
+    TRY(take_cause(profile, strategy, attempt, run,
+                   {run.symptoms, run.rule, run.variant, run.sentence}));
     bool has_report = gets_report(run.rule);
     for (const HuntViolation& violation : run.further) {
       if (options_.until_first && gets_report(violation.rule) && std::exchange(has_report, true))
         continue;
-      TRY(take_cause(strategy, attempt, run, violation));
+      TRY(take_cause(profile, strategy, attempt, run, violation));
     }
     return {};
   }
 
-  Result<> take_cause(Strategy strategy, const Attempt& attempt, const HuntOutcome& run,
-                      const HuntViolation& violation) {
+  Result<> take_cause(Profile& profile, Strategy strategy, const Attempt& attempt,
+                      const HuntOutcome& run, const HuntViolation& violation) {
     // Any loss belongs to the run's general cause.
     const bool is_apart =
         checkers::is_self_contained(violation.rule) || checkers::blames_library(violation.rule);
@@ -364,8 +373,10 @@ class Hunt {
       command = options_.on_failure(attempt);
       cause.failed_runs = {{attempt.seed, violation.rule, command ? *command : ""}};
     }
-    const bool is_new = tally_.add(cause);
-    if (is_new) TRY(options_.on_cause(tally_.causes.back(), attempt));
+    if (tally_.add(cause)) {
+      ++profile.causes;
+      TRY(options_.on_cause(tally_.causes.back(), attempt));
+    }
     return command ? Result<>() : command.error();
   }
 

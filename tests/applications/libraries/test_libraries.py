@@ -215,6 +215,13 @@ def test_each_rule_that_one_run_breaks_is_a_finding_of_its_own():
     ]
 
 
+def test_a_profile_that_finds_much_in_little_time_goes_on_before_the_next():
+    pathlib.Path(scenario(HELD)).rename("next.toml")
+    options = "--focus", scenario(RESET, ERRORS), "--focus", "next.toml", "--runs", 2
+    causes = hunt(1, *options, "--no-reports", "--json", mistakes="leaks floods").json["causes"]
+    assert [sum(cause["failures"].values()) for cause in causes] == [2, 2]
+
+
 def test_each_variant_of_a_rule_gets_its_own_report_which_the_next_hunt_replays():
     options = "--focus", scenario(RESET), "--runs", 1, "--json"
     causes = hunt(1, *options, mistakes="boasts-early miscounts").json["causes"]
