@@ -102,16 +102,19 @@ class Bench:
             sys.exit(f"{release} has not run:\n{(done.stdout + done.stderr).decode()}")
         return done.returncode != 0
 
-    def reports_of(self, release, seed):
+    def reports_of(self, bug, release, run):
         """Returns the folders of the reports of a run, if it has failed. The hunt has written one
-        only for the first run of each symptom, and two bugs can have the same symptom."""
-        folder = self.options.state / str(release)
+        only for the first run of each symptom, and two bugs can have the same symptom. That of a
+        library names the call, so there only another workload can have another bug."""
+        folder, seed = self.options.state / str(release), run["seed"]
+        may_hide = not release.library or re.search(bug.get("profile", "^$"), run["profile"])
 
         def written():
             reports = (page.parent for page in folder.glob("*/report.html"))
             return [report for report in reports if run_of(report)["seed"] == seed]
 
-        if not written() and (failed := next(folder.glob(f"failed/{seed}-*.toml"), None)):
+        failed = next(folder.glob(f"failed/{seed}-*.toml"), None)
+        if failed and may_hide and not written():
             self.run(release, failed, seed, "--out", folder)
         return written()
 
@@ -137,7 +140,7 @@ class Bench:
         work = f" and {episodes} episodes" if episodes else ""
         result = f"not found in {hunt['minutes']:.0f} minutes{work}"
         for index, run in enumerate(hunt["runs"]):
-            reports = self.reports_of(release, run["seed"])
+            reports = self.reports_of(bug, release, run)
             if not (report := next((one for one in reports if shows(bug, one)), None)):
                 continue
             seeds = sum(one["profile"] == run["profile"] for one in hunt["runs"][: index + 1])
