@@ -33,11 +33,13 @@ FIND_COORDINATOR = 10, string("g")
 # Each broker refuses this group at once, which the library takes as a success.
 SYNC_GROUP = 14, string("") + struct.pack(">i", 1) + string("m") + struct.pack(">i", 0)
 LIST_GROUPS = 16, b""
+METADATA = 3, struct.pack(">i", 1) + string("in")  # It creates a missing topic.
 REQUESTS = {
     "administering": FIND_COORDINATOR,
     "busy": FIND_COORDINATOR,
     "syncing": SYNC_GROUP,
     "listing": LIST_GROUPS,
+    "naming": METADATA,
 }
 if "produces" in MISTAKES:
     REQUESTS["producing"] = FIND_COORDINATOR
@@ -137,7 +139,7 @@ def work(workload, seed):
                 say("ok", id=call)
             if broken and "miscounts" in MISTAKES:
                 say("broken", client="c1", promise="the count is exact", text=f"{broken} too many")
-        time.sleep(0.002 if workload == "busy" else 0.3)
+        time.sleep(0.002 if workload in ("busy", "naming") else 0.3)
 
 
 def is_simulated():

@@ -133,6 +133,15 @@ def test_successful_requests_without_probes_are_no_flood():
     run(0, scenario(workload="listing"), "--set", "duration=2s")
 
 
+def test_a_library_does_not_create_a_topic_that_an_admin_makes_again():
+    admin = 'admin=[{ name = "a", every = "1s", actions = ["recreate_topic"] }]'
+    late = (
+        '{ at = "0s", kind = "hold_request", request = "CreateTopics", node = "a-0", for = "2s" }'
+    )
+    settings = admin, "topic[0].partitions=3", "duration=2s"
+    run(0, scenario(late, workload="naming"), *(f"--set={one}" for one in settings))
+
+
 def test_each_seed_gives_the_workload_another_seed_and_replays():
     def seed_in(seed):
         text = run(1, scenario(RESET), "--seed", seed, mistakes="leaks")

@@ -141,6 +141,10 @@ void sample_library_tables(SampledScenario& sampled) {
   if (programs_of(scenario).front().parameters.try_emplace("seed", ConfigText{seed}).second)
     sampled.mask.push_back("the workload's seed = " + seed);
 
+  // The library would create a deleted topic again, without its partitions and replicas.
+  if (any_admin_does(scenario, AdminAction::recreate_topic))
+    spec_of(scenario).cluster.config.try_emplace("auto.create.topics.enable", ConfigText{"false"});
+
   const auto pick_error = [&](const std::string& name, FaultParameters& fault) {
     if (fault.error != any_retriable_error) return;
     const std::vector<std::string_view> names = retriable_errors(fault);

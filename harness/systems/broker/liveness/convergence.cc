@@ -14,6 +14,9 @@ LivenessFailure not_converged(std::span<const TopicPartition> partitions, Runnin
   for (const TopicPartition& partition : partitions) {
     const metadata::TopicImage* topic = image->topic(partition.topic);
     if (topic == nullptr) return {"no-topic", "there is no topic " + partition.topic};
+    // A client may have created a deleted topic again.
+    if (partition.partition >= std::ssize(topic->partitions))
+      return {"no-topic", "there is no partition " + to_string(partition)};
     const metadata::PartitionRecord& record =
         topic->partitions.at(static_cast<std::size_t>(partition.partition));
 
