@@ -361,9 +361,10 @@ class RequestProxy::Connection final : public InterceptedStream {
   // The broker's clock does not jump with the program's, so a Fetch that waits there would expire.
   // While time is skipped the broker responds at once, and the proxy holds an empty response back.
   // A ShareFetch with acknowledgements never waits, so that a fault can come right after them.
+  // But a library may count on that wait to pace its retries.
   Slice without_long_poll(const Slice& frame, Asked& asked) const {
-    const bool has_acks = !asked.own.share.acks.empty();
-    if (!asked.own.is_fetch() || !(has_acks || interceptor().shared.is_skipping)) return frame;
+    const bool is_hurried = !asked.own.share.acks.empty() && !tests_library(proxy_.run_.scenario);
+    if (!asked.own.is_fetch() || !(is_hurried || interceptor().shared.is_skipping)) return frame;
 
     const auto without_wait = [&](auto& fetch) {
       asked.wait_taken_over = std::exchange(fetch.max_wait_ms, 0) * 1ms;

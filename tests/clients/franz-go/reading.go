@@ -70,7 +70,9 @@ func (l *partitionLog) add(reader *client, record *kgo.Record) {
 	reader.expectOfLog(record.Offset >= l.next, "a consumer's offsets rise", "%s", text)
 	reader.expectOfLog(kind != aborted, "aborted records are not read", "%s", text)
 	reader.expectOfLog(kind != once || number > last, "idempotence writes once and in order", "%s", text)
-	reader.expectOfLog(kind != copied || number == last+1, "transactions copy exactly once", "%s", text)
+	// The group of an earlier process may have begun with topics that are gone.
+	isCounted := kind == copied && strings.HasSuffix(writer, firstIDs())
+	reader.expectOfLog(!isCounted || number == last+1, "transactions copy exactly once", "%s", text)
 	l.last[writer], l.read[record.Offset], l.next = number, string(record.Value), record.Offset+1
 	l.settle(record.Partition)
 }

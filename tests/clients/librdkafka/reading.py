@@ -7,7 +7,7 @@ import threading
 from calls import OTHER, Client
 from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Message, TopicPartition
 from settings import PARTITIONS, Draw, connection, fetching, session_ms
-from topics import expect_of_log
+from topics import expect_of_log, first_ids
 
 
 def value(writer: str, number: int, kind: str, padding: int = 0) -> bytes:
@@ -48,7 +48,8 @@ class Log:
             expect_of_log(reader, kind != "aborted", "aborted records are not read", text)
             if kind == "idempotent":
                 expect_of_log(reader, number > last, "idempotence writes once and in order", text)
-            if kind == "copy":
+            # The group of an earlier process may have begun with topics that are gone.
+            if kind == "copy" and writer.endswith(first_ids()):
                 expect_of_log(reader, number == last + 1, "transactions copy exactly once", text)
             self._last[partition, writer] = number
             self._read[partition, offset] = read
