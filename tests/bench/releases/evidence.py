@@ -1,5 +1,6 @@
 """Decides whether a report shows the cause of a ticket. bugs.toml explains the keys."""
 
+import json
 import re
 
 EPISODE = re.compile(r"harness: begins episode (\d+)")
@@ -27,6 +28,9 @@ def shows(bug, report):
     """Returns whether the report in this folder has all the evidence of the bug."""
     verdict = read(report / "report.txt")
     everything = verdict + read(report / "events.txt", *report.glob("logs/*"))
+    # The text has only the first finding of each rule.
+    findings = json.loads(read(report / "report.json"))["findings"]
+    everything += "".join(f"\n{one['text']}" for one in findings)
     return bool(
         re.search(rf"^verdict .*({bug.get('rule', '')})", verdict, re.MULTILINE)
         and re.search(bug.get("line", ""), everything)
