@@ -16,8 +16,9 @@ TracerSettings::TracerSettings() {
   ::sigprocmask(SIG_BLOCK, &child, &signals_before_);
 
   ::sched_getaffinity(0, sizeof processors_before_, &processors_before_);
+  claim_ = claim_processor(processors_before_, static_cast<std::size_t>(::sched_getcpu()));
   cpu_set_t one{};
-  CPU_SET(static_cast<std::size_t>(::sched_getcpu()), &one);
+  CPU_SET(claim_.processor, &one);
   ::sched_setaffinity(0, sizeof one, &one);
 
   ::getrlimit(RLIMIT_NOFILE, &files_before_);

@@ -13,6 +13,8 @@
 #include <csignal>
 #include <memory>
 
+#include "sim/process/tracing/processor_claim.h"
+
 namespace faultline::sim::process {
 
 class TracerSettings {
@@ -31,6 +33,7 @@ class TracerSettings {
  private:
   sigset_t signals_before_{};
   cpu_set_t processors_before_{};
+  ProcessorClaim claim_;
   rlimit files_before_{};
 };
 
