@@ -32,6 +32,7 @@ def nats(program, folder):
         "--focus",
         servers.EXAMPLES / "nats/default.toml",
         "--first",
+        "--jobs=1",  # A stream that is lost before its first message shows as no-progress.
         "--out",
         folder,
     )
@@ -50,7 +51,8 @@ def nats(program, folder):
 def kafka(program, _folder):
     fetch("kafka")
     scenarios = sorted((servers.EXAMPLES / "kafka").rglob("*.toml"))
-    scenarios = [one for one in scenarios if one.parent.name != "profiles"]
+    # A profile has no servers of its own.
+    scenarios = [one for one in scenarios if "cluster.program" in one.read_text()]
     for scenario in scenarios:
         # A power loss sometimes keeps all unsynced data, so one seed may lose nothing.
         seeds = "1..3" if scenario.stem == "all-lose-power" else "1"
