@@ -13,6 +13,11 @@ constexpr checkers::RuleSet checked_odd_requests{"plausible and odd requests",
 
 }  // namespace
 
+std::string variant_of_failure(protocol::ApiKey api, const Failure& failure) {
+  if (failure.may_be_bystander) return failure.symptom;
+  return fmt::format("{}/{}", protocol::to_string(api), failure.symptom);
+}
+
 void Ledger::add(const Request& request, std::span<const Oddity> oddities, const Failure& failure,
                  const std::string& sending, Time at) {
   if (oddities.size() == 1) known_.emplace(request.api, oddities[0].path + " " + oddities[0].how);
@@ -24,10 +29,10 @@ void Ledger::add(const Request& request, std::span<const Oddity> oddities, const
   }
 
   const std::string_view name = protocol::to_string(request.api);
-  const std::string variant = fmt::format("{}/{}", name, failure.symptom);
+  const std::string variant = variant_of_failure(request.api, failure);
   constexpr Duration background = 5s;
   findings_.try_emplace(
-      {variant, paths},
+      {variant, fmt::format("{} {}", name, paths)},
       checkers::Finding{.anomaly = std::string(checkers::anomaly::unhandled_request),
                         .sentence = fmt::format("{} v{} ({}) {}. {}: {}", name, request.version,
                                                 fields.empty() ? "no odd field" : fields,

@@ -18,9 +18,13 @@
 namespace faultline::harness::odd {
 
 struct Failure {
-  std::string symptom;  // A stable id, such as "UNKNOWN_SERVER_ERROR" or "no response".
-  std::string what;     // It continues a sentence about the request: "got no response".
+  std::string symptom;            // A stable id, such as "UNKNOWN_SERVER_ERROR" or "no response".
+  std::string what;               // It continues a sentence about the request: "got no response".
+  bool may_be_bystander = false;  // Another request may be the cause.
 };
+
+/// A hunt lists each variant as a cause of its own.
+std::string variant_of_failure(protocol::ApiKey api, const Failure& failure);
 
 /// The ACLs of the one round that may deny rights, from before their creation until their deletion
 /// is confirmed. Two such rounds would share the bindings of the cluster.

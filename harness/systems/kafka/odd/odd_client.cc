@@ -373,8 +373,9 @@ class OddRound {
     if (!had_faults && outcome.failure->symptom != closed_symptom) return outcome;
     ClientResult<Outcome> again = send_once(request, server);
     if (again || state_.run.faults_begun() > 0) return again;
-    return Outcome{.failure = {{"server gone",
-                                "was in flight when its server went away, perhaps beside others"}}};
+    return Outcome{
+        .failure = {{"server gone",
+                     "was in flight when its server went away, perhaps beside others", true}}};
   }
 
   ClientResult<Outcome> send_once(const Request& request, const Endpoint& server) {

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -78,10 +79,17 @@ std::string subscriptions_text(const GroupRoster& roster) {
   for (const auto& [node, seat] : roster.seats) {
     if (!seat.is_live) continue;
     const bool has_patterns = seat.protocol == GroupProtocol::consumer;
-    const bool lists = !has_patterns || seat.choice.form == MemberChoice::Form::list;
-    members.push_back(fmt::format(
-        "{} {} {}{}{}", node, lists ? "lists" : "has a pattern for", fmt::join(seat.topics, ", "),
-        seat.topics.empty() ? "no topic" : "", has_patterns ? " (KIP-848)" : ""));
+    const MemberChoice::Form form = has_patterns ? seat.choice.form : MemberChoice::Form::list;
+    std::span<const std::string> topics = seat.topics;
+    std::string text = node;
+    if (form == MemberChoice::Form::both && !topics.empty()) {
+      text += fmt::format(" lists {} and", topics.front());
+      topics = topics.subspan(1);
+    }
+    members.push_back(fmt::format("{} {} {}{}{}", text,
+                                  form == MemberChoice::Form::list ? "lists" : "has a pattern for",
+                                  fmt::join(topics, ", "), topics.empty() ? "no topic" : "",
+                                  has_patterns ? " (KIP-848)" : ""));
   }
   return fmt::format("{}", fmt::join(members, "; "));
 }
@@ -91,6 +99,15 @@ class SettlingTime {
  public:
   SettlingTime(RunState& state, const Members& table)
       : state_(state), table_(table), bound_(catch_up_bound(state.scenario)) {}
+
+  /// An episode waits for a group that is wrong. That time counts too, while nothing disturbs it.
+  void note(const GroupRoster& roster, bool is_right) {
+    const Stability stability = state_.view->stability();
+    const std::pair counts{stability.disturbances, roster.changes};
+    const bool is_quiet = stability.is_healthy && roster.is_held;
+    if (std::exchange(counts_, counts) != counts || is_right || !is_quiet) stuck_since_.reset();
+    if (!stuck_since_ && !is_right && is_quiet) stuck_since_ = state_.now();
+  }
 
   /// Returns whether the group has its verdict, and reports `findings` if they are it.
   bool check(const SettledGroup& group, const GroupRoster& roster,
@@ -105,7 +122,7 @@ class SettlingTime {
     // A member that the group refuses may never be live together with all others.
     const bool has_passed =
         findings.empty() && (std::ssize(group.members) == table_.count || now - *began_ >= bound_);
-    if (!has_passed && now - right_at_ < bound_) return false;
+    if (!has_passed && now - std::min(right_at_, stuck_since_.value_or(now)) < bound_) return false;
 
     for (checkers::Finding& finding : findings)
       finding.sentence += checkers::say(", after {} without a fault or a change. {}",
@@ -120,6 +137,9 @@ class SettlingTime {
   const Duration bound_;
   std::optional<Time> began_;
   Time right_at_{};
+  std::pair<std::uint64_t, std::uint64_t>
+      counts_;  // Of disturbances and changes, at the last note.
+  std::optional<Time> stuck_since_;
 };
 
 }  // namespace
@@ -155,6 +175,7 @@ void GroupWatches::run(Env& env, Watch& watch) {
       roster.is_held = false;
       for (auto& [node, seat] : roster.seats) seat.has_new_topics &= !seat.is_live;
     }
+    settling.note(roster, findings.empty());
     if (is_healed) roster.has_verdict = settling.check(*group, roster, std::move(findings));
   }
 }

@@ -11,6 +11,7 @@
 #include "harness/run/run.h"
 #include "harness/scenario/scenario_file.h"
 #include "harness/systems/broker/system.h"
+#include "harness/systems/kafka/odd/ledger.h"
 #include "harness/systems/kafka/odd/oddities.h"
 #include "harness/systems/kafka/scripts/messages.h"
 
@@ -114,6 +115,14 @@ TEST_CASE("odd requests: none is sent that would change what belongs to others")
     CHECK_FALSE(is_allowed(line + harmful));
     CHECK(is_allowed(line + harmless));
   }
+}
+
+TEST_CASE("odd requests: those that are in flight when a server ends are one cause") {
+  const auto variant_of = [](const std::string& line, bool may_be_bystander) {
+    return variant_of_failure(request_in(line).api, {"gone", "", may_be_bystander});
+  };
+  CHECK(variant_of("Fetch versions=15-15", true) == variant_of("Metadata versions=1-1", true));
+  CHECK(variant_of("Fetch versions=15-15", false) == "Fetch/gone");
 }
 
 Scenario odd_scenario(const std::string& more) {
