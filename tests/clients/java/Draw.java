@@ -9,24 +9,30 @@ final class Draw {
   // Differs between the processes of a run.
   static final String INSTANCE = System.getenv().getOrDefault("INSTANCE", "app");
 
+  private final long seed;
   private final SplittableRandom random;
 
   Draw(long seed) {
-    this(new SplittableRandom(seed ^ (long) INSTANCE.hashCode() << 32));
+    this(seed, new SplittableRandom(seed ^ (long) INSTANCE.hashCode() << 32));
   }
 
-  private Draw(SplittableRandom random) {
+  private Draw(long seed, SplittableRandom random) {
+    this.seed = seed;
     this.random = random;
   }
 
   // For the choices on which the processes of a run must agree.
   static Draw common(long seed) {
-    return new Draw(new SplittableRandom(seed));
+    return new Draw(seed, new SplittableRandom(seed));
+  }
+
+  Draw common() {
+    return common(seed);
   }
 
   // For another thread.
   Draw split() {
-    return new Draw(random.split());
+    return new Draw(seed, random.split());
   }
 
   boolean oneIn(int times) {

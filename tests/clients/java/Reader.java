@@ -87,13 +87,15 @@ final class Reader {
     if (protocol.equals("consumer")) {
       return settings.maybe("group.remote.assignor", draw.of("uniform", "range"));
     }
-    // The members of a group need one assignor in common.
-    var first = draw.of("RangeAssignor", "RoundRobinAssignor", "StickyAssignor");
-    var common = ASSIGNORS + "CooperativeStickyAssignor";
+    // A coordinator that loads a group knows only its chosen assignor, and refuses a member without
+    // it. So all members list the same ones.
+    var common = draw.common();
+    var eager = ASSIGNORS + common.of("RangeAssignor", "RoundRobinAssignor", "StickyAssignor");
+    var cooperative = ASSIGNORS + "CooperativeStickyAssignor";
+    var both = draw.of(eager + "," + cooperative, cooperative + "," + eager);
     return settings.set("session.timeout.ms", draw.between(6000, LONGEST_SESSION_MS))
         .set("heartbeat.interval.ms", draw.scale(100, 2000))
-        .set("partition.assignment.strategy",
-            draw.oneIn(2) ? common : ASSIGNORS + first + "," + common);
+        .set("partition.assignment.strategy", common.oneIn(2) ? cooperative : both);
   }
 
   // After a fatal error.
