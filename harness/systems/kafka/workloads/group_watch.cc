@@ -103,7 +103,7 @@ class SettlingTime {
   /// An episode waits for a group that is wrong. That time counts too, while nothing disturbs it.
   void note(const GroupRoster& roster, bool is_right) {
     const Stability stability = state_.view->stability();
-    const std::pair counts{stability.disturbances, roster.changes};
+    const std::pair counts{stability.disturbances + state_.remade.count(), roster.changes};
     const bool is_quiet = stability.is_healthy && roster.is_held;
     if (std::exchange(counts_, counts) != counts || is_right || !is_quiet) stuck_since_.reset();
     if (!stuck_since_ && !is_right && is_quiet) stuck_since_ = state_.now();

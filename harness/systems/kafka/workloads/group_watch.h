@@ -1,7 +1,8 @@
 // A watch applies the rules of checkers/invariants/groups/settled_group.h to a group whose
 // members change their subscriptions. Its node, which no fault hits, describes the group again and
 // again. During the workload a right assignment only releases the members (clients/group_roster.h).
-// After the healing the assignment must become right within catch_up_bound().
+// After the healing the assignment must become right within catch_up_bound(). That time begins
+// earlier if the members already wait for it, and nothing has disturbed them since.
 #pragma once
 
 #include <deque>
