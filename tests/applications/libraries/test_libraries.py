@@ -142,6 +142,14 @@ def test_a_library_does_not_create_a_topic_that_an_admin_makes_again():
     run(0, scenario(late, workload="naming"), *(f"--set={one}" for one in settings))
 
 
+def test_no_seed_calls_a_sound_batch_corrupt():
+    faults = [ERRORS.replace("FindCoordinator", "Produce")] * 60
+    run(1, scenario(RESET, *faults), "--out", "out", mistakes="leaks")
+    (sampled,) = pathlib.Path("out").glob("*/scenario.toml")
+    errors = {fault.get("error") for fault in tomllib.loads(sampled.read_text())["fault"]}
+    assert "NOT_ENOUGH_REPLICAS" in errors and "CORRUPT_MESSAGE" not in errors
+
+
 def test_each_seed_gives_the_workload_another_seed_and_replays():
     def seed_in(seed):
         text = run(1, scenario(RESET), "--seed", seed, mistakes="leaks")

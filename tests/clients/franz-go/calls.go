@@ -38,10 +38,10 @@ var sentinels = []struct {
 	{"ErrRecordTimeout", kgo.ErrRecordTimeout},
 }
 
-// With these the broker says that the client has made a mistake. CORRUPT_MESSAGE can also come from
-// the network, and the library passes it on by design.
+// With these the broker says that the client has made a mistake.
 var mistakes = []*kerr.Error{
-	kerr.InvalidRecord, kerr.InvalidRequest, kerr.OutOfOrderSequenceNumber, kerr.UnsupportedVersion,
+	kerr.CorruptMessage, kerr.InvalidRecord, kerr.InvalidRequest, kerr.OutOfOrderSequenceNumber,
+	kerr.UnsupportedVersion,
 }
 
 func typesOf(err error) []string {

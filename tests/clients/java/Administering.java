@@ -149,7 +149,7 @@ final class Administering {
         default -> entry;
       };
       if (!names.add(name)) {
-        calls.broken("a listing has each entry once", function + " has " + name + " twice");
+        calls.broken(function + " has each entry once", function + " has " + name + " twice");
       }
     }
   }

@@ -63,12 +63,14 @@ const std::vector<LibraryWorkload>& library_workloads() {
   return workloads;
 }
 
-/// A fatal code would need a cause, and any other would contradict what the brokers know.
+/// A fatal code would need a cause, and any other would contradict what the brokers know. Only
+/// a damaged batch gets CORRUPT_MESSAGE, so a workload takes that for a mistake of its library.
 std::vector<std::string_view> retriable_errors(const FaultParameters& fault) {
   const RequestProbes* const request = probes_named(fault.when);
   std::vector<std::string_view> names;
   for (const InjectedError& error : injected_errors()) {
-    if (request != nullptr && error.api == request->api && !error.is_fatal)
+    if (request != nullptr && error.api == request->api && !error.is_fatal &&
+        error.code != protocol::ErrorCode::corrupt_message)
       names.push_back(to_string(error.code));
   }
   return names;
