@@ -7,6 +7,7 @@
 #include <string>
 
 #include "base/time.h"
+#include "broker/protocol/error_code.h"
 #include "broker/protocol/frame.h"
 
 namespace faultline::harness {
