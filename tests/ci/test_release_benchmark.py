@@ -15,7 +15,8 @@ BUG = {"faulty": "4.3.0", "fixed": "4.3.1", "rule": "lost-commit", "late": "grou
 LATE = "broker-0: had its threads 'group-coordinat' late by up to 0.2 s\n"
 
 
-def report(folder, first, second, rule="lost-commit"):
+def report(folder, first, second, rule="lost-commit", findings=()):
+    (folder / "report.json").write_text(json.dumps({"findings": [{"text": x} for x in findings]}))
     (folder / "report.txt").write_text(f"verdict   safety violated: {rule}\nnot lost-commit\n")
     events = f"harness: begins episode 1\n{first}harness: begins episode 2\n{second}"
     (folder / "events.txt").write_text(events)
@@ -31,9 +32,15 @@ def test_the_rule_has_to_be_in_the_verdict(folder):
     assert not shows(BUG, report(folder, "", LATE, rule="duplicate"))
 
 
+def test_a_finding_that_the_text_only_counts_is_evidence(folder):
+    bug = {"line": "no subscriber owns it"}
+    assert not shows(bug, report(folder, "", "", findings=["other"]))
+    assert shows(bug, report(folder, "", "", findings=["other", "no subscriber owns it"]))
+
+
 def test_a_flood_counts_only_for_the_ticket_of_its_workload(folder):
     lists = tomllib.loads((ROOT / "tests/bench/releases/bugs.toml").read_text())
-    (folder / "report.txt").write_text(
+    (report(folder, "", "") / "report.txt").write_text(
         "scenario  library-java-transacting\nseed      7\nverdict   request-flood\n"
         "it sent 300 FindCoordinator\n    requests that did no work\n"
     )
